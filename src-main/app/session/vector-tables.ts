@@ -3,7 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions, VectorTable } from '#database/client/cluster-client'
 import { firstVectors } from '#database/client/vectors/vector-pages'
 import { isBinaryIndex } from '#database/model/vector-index'
-import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
+import { PREVIEW_DIMENSIONS, nameKeyOf, type VectorRow } from '#database/model/vector-row'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -22,8 +22,6 @@ import { withWriter, type OperatedCluster } from '#tools/operations/operated-clu
 import { putVector, deleteVector } from '#tools/operations/rows'
 import { vectorValuesOf } from '#tools/row-files/common/parse-vectors'
 
-/** The number of leading components of each vector that a list includes. */
-const PREVIEW_DIMENSIONS = 8
 /** The timeout of a search in a local cluster, after which the UI shows whether it waits for a leader. */
 const SEARCH_TIMEOUT_MS = 2_500
 

@@ -1,7 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes, endOfPrefix, noBytes, concatBytes } from '#base/bytes/bytes'
 import { bytesToHex, hexToBytes } from '#base/bytes/hex'
-import { murmurHash } from '#base/bytes/murmur-hash'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { StorageEngine } from '#proto/dingodb/common_pb'
@@ -16,6 +15,7 @@ import {
   type TableDefinitionSchema,
 } from '#proto/dingodb/meta_pb'
 import { isEmptyRange, prefixRange, rangesOverlap, type KeyRange } from '../model/key-range'
+import { partitionByHash, partitionByRange } from '../model/keys/partition-of-key'
 import { newTableCodec, parseSqlType, type CodecVersion, type RowColumn } from '../model/rows/row-columns'
 import {
   columnsOf,
@@ -227,17 +227,18 @@ export function partitionPrefix(namespace: KeyNamespace, partitionId: number): U
 export class TableKeys {
   readonly tableName: string
   readonly layout: PartitionLayout
-  readonly #prefixes: readonly Uint8Array[]
+  /** The key prefix of each partition. */
+  readonly prefixes: readonly Uint8Array[]
 
   /** Creates a converter from the key prefixes of one or more partitions, in the order of the table's definition. */
   constructor(tableName: string, prefixes: readonly Uint8Array[], layout: PartitionLayout) {
     this.tableName = tableName
     this.layout = layout
-    this.#prefixes = prefixes
+    this.prefixes = prefixes
   }
 
   get partitionCount(): number {
-    return this.#prefixes.length
+    return this.prefixes.length
   }
 
   /**
@@ -245,7 +246,7 @@ export class TableKeys {
    * @throws SandboxError INVALID_ARGUMENT if the layout is unknown.
    */
   encode(userKey: Uint8Array): Uint8Array {
-    const prefix = this.#prefixes[this.partitionOf(userKey)] ?? noBytes
+    const prefix = this.prefixes[this.partitionOf(userKey)] ?? noBytes
     return concatBytes(prefix, userKey)
   }
 
@@ -258,14 +259,14 @@ export class TableKeys {
       const end = layout.boundaries[partition]
       return rangesOverlap({ start, end }, prefixRange(userPrefix))
     }
-    return this.#prefixes
+    return this.prefixes
       .filter((_, partition) => canContainPrefix(partition))
       .map((prefix) => concatBytes(prefix, userPrefix))
   }
 
   /** Returns the user key in a store key, or undefined for a key of another table. */
   decode(key: Uint8Array): Uint8Array | undefined {
-    const prefix = this.#prefixes.find((candidate) => compareBytes(candidate, key.subarray(0, candidate.length)) === 0)
+    const prefix = this.prefixes.find((candidate) => compareBytes(candidate, key.subarray(0, candidate.length)) === 0)
     return prefix === undefined ? undefined : key.subarray(prefix.length)
   }
 
@@ -277,12 +278,10 @@ export class TableKeys {
     switch (this.layout.strategy) {
       case 'single':
         return 0
-      case 'range': {
-        const nextBoundaryIndex = this.layout.boundaries.findIndex((boundary) => compareBytes(userKey, boundary) < 0)
-        return nextBoundaryIndex < 0 ? this.layout.boundaries.length : nextBoundaryIndex
-      }
+      case 'range':
+        return partitionByRange(userKey, this.layout.boundaries)
       case 'hash':
-        return this.layout.ring?.partitionOf(userKey) ?? murmurHash(userKey, 0) % this.partitionCount
+        return this.layout.ring?.partitionOf(userKey) ?? partitionByHash(userKey, this.partitionCount)
       case 'unknown':
         throw new SandboxError(
           'INVALID_ARGUMENT',
@@ -294,7 +293,7 @@ export class TableKeys {
 
   /** Returns each partition's store key range for the user keys `[start, end)`. Without `end`, they reach the table's end. */
   ranges(start: Uint8Array, end: Uint8Array | undefined): KeyRange[] {
-    return this.#prefixes.flatMap((prefix) => {
+    return this.prefixes.flatMap((prefix) => {
       const endKey = end === undefined ? endOfPrefix(prefix) : concatBytes(prefix, end)
       const range = { start: concatBytes(prefix, start), end: endKey ?? prefix }
       return isEmptyRange(range) ? [] : [range]

@@ -96,3 +96,6 @@ export function checkVectorRowValues(
   }
   if (!values.every(Number.isFinite)) throw invalidArgument(text('vectorTables.notFinite'))
 }
+
+/** The number of components that a list shows of each vector. */
+export const PREVIEW_DIMENSIONS = 8

@@ -2,13 +2,15 @@
 import { computed, useId } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { columnTypeOf, type RowColumn } from '#database/model/rows/row-columns'
+import { formatBinding, matchesBinding } from '#renderer/services/commands/key-binding'
+import { onMac } from '#renderer/services/commands/platform'
 import FieldFrame from '#renderer/ui/fields/FieldFrame.vue'
 import type { RowTable } from '#tools/inspection/keys/row-view'
-import { isUnchanged, withTypedText, type CellInput, type ColumnError } from './cell-input'
+import { isUnchanged, withTypedText, type CellInput, type ColumnError, NULL_KEY } from './cell-input'
 import { formatColumnTypeWithZone, formatColumnType } from './list-columns'
 
 /** The input fields of a row, one for each column. */
-const { columns, table, isKeyFixed, wrong } = defineProps<{
+const { columns, table, isKeyFixed, wrong, unread } = defineProps<{
   columns: readonly RowColumn[]
   /** The table, which determines the time zone of timestamps. */
   table?: RowTable | undefined
@@ -16,6 +18,8 @@ const { columns, table, isKeyFixed, wrong } = defineProps<{
   isKeyFixed: boolean
   /** The column whose value was refused. */
   wrong?: ColumnError | undefined
+  /** The indexes of the columns whose values are still being read. */
+  unread?: readonly number[]
 }>()
 const inputs = defineModel<readonly CellInput[]>({ required: true })
 
@@ -43,7 +47,11 @@ const fields = computed(() =>
       canBeNull: column.nullable,
       isFixed: isKeyFixed && column.keyPosition !== undefined,
       lineCount: Math.min(MAX_LINES, lineCountOf(input.text)),
-      placeholder: column.nullable && input.isNull ? 'NULL' : undefined,
+      placeholder: unread?.includes(index)
+        ? t('data.grid.loading')
+        : column.nullable && input.isNull
+          ? 'NULL'
+          : undefined,
       hint: input.filled?.isHidden === true && isUnchanged(input) ? t('data.form.longText') : undefined,
       error: index === wrong?.column ? wrong.reason : undefined,
     }
@@ -52,6 +60,16 @@ const fields = computed(() =>
 
 function updateInput(index: number, text: string, isNull: boolean): void {
   inputs.value = inputs.value.map((input, at) => (at === index ? withTypedText(input, text, isNull) : input))
+}
+
+const toggleNull = (index: number) => updateInput(index, '', fields.value[index]?.isNull !== true)
+
+/** The button is no tab stop, because Enter on it would erase the text that the user has just typed. */
+function onKey(index: number, event: KeyboardEvent): void {
+  const { isText = false, canBeNull = false } = fields.value[index] ?? {}
+  if (!isText || !canBeNull || !matchesBinding(event, NULL_KEY, onMac)) return
+  event.preventDefault()
+  toggleNull(index)
 }
 
 const onInput = (index: number, event: Event) => {
@@ -93,15 +111,18 @@ const onInput = (index: number, event: Event) => {
         :aria-invalid="field.error ? true : undefined"
         :aria-describedby="field.error || field.hint ? `${field.id}-note` : undefined"
         @input="onInput(index, $event)"
+        @keydown="onKey(index, $event)"
       />
     </FieldFrame>
     <button
       v-if="field.isText && field.canBeNull && !field.isFixed"
       class="quiet"
       type="button"
+      tabindex="-1"
+      :title="formatBinding(NULL_KEY, onMac)"
       :aria-pressed="field.isNull"
       :aria-label="t('data.form.setNull', { column: field.label })"
-      @click="updateInput(index, '', !field.isNull)"
+      @click="toggleNull(index)"
     >
       NULL
     </button>

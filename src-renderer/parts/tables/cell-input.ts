@@ -29,6 +29,9 @@ export interface ColumnError {
   readonly reason: string
 }
 
+/** The shortcut that switches a field between NULL and the empty text. */
+export const NULL_KEY = 'Mod+Shift+L'
+
 /** Text areas are slow with longer values. */
 const MAX_EDITABLE_LENGTH = 64 * 1024
 

@@ -2,7 +2,7 @@ import { compareBytes } from '#base/bytes/bytes'
 import { rangesOverlap, type KeyBounds } from '#database/model/key-range'
 import type { KeySegment } from '#tools/inspection/keys/key-line'
 import type { KeyView } from '#tools/inspection/keys/key-view'
-import type { RegionRange } from './rows-store'
+import type { RegionRange } from './region-rows'
 
 /** Returns a key as the user of its table writes it, or the whole key if it belongs to no table. */
 export const keyName = ({ parts, text }: KeyView): string => parts.find(({ kind }) => kind === 'user')?.text || text

@@ -36,11 +36,9 @@ interface RowRead {
   readonly tables?: readonly RowTable[]
 }
 
-/** A compare-and-set write of one row. */
-export interface RowWrite extends ExpiryOptions {
-  readonly value: Uint8Array
-  /** The value that the user has seen, or undefined for a missing row. If the stored value differs, nothing is written. */
-  readonly expected: Uint8Array | undefined
+/** A row that the list shows while its addition is pending. */
+export interface UnsavedPair extends PairView {
+  readonly isUnsaved: true
 }
 
 /** The currently stored value of a row. `value` is undefined if the row does not exist. */
@@ -76,8 +74,8 @@ export const useRowStore = defineStore('row', () => {
   const rowList = useRowsStore()
   const nowMs = useHostNowMs()
   const session = useSessionStore()
-  /** The value that {@link replace} last wrote to each row, by its key in hex. */
-  const ownValues = new Map<string, Uint8Array | undefined>()
+  /** The value that the user last wrote to each row, by its key in hex. */
+  const ownValues = new Map<string, { readonly value: Uint8Array | undefined }>()
   watch(
     () => session.generation,
     () => ownValues.clear(),
@@ -104,7 +102,6 @@ export const useRowStore = defineStore('row', () => {
   const error = computed(() => rowQuery.error.value ?? (wantsFullValue() ? fullValue.error.value : undefined))
   const isLoading = computed(() => rowQuery.isLoading.value || (wantsFullValue() && fullValue.isLoading.value))
 
-  const selectedKeyHex = () => selectedRow.value && bytesToHex(selectedRow.value.key.bytes)
   const isSelected = (key: Uint8Array) => selectedKey.value !== undefined && compareBytes(selectedKey.value, key) === 0
 
   /** Selects a row and reads it. Long values are truncated; see {@link loadFullValue}. */
@@ -158,26 +155,6 @@ export const useRowStore = defineStore('row', () => {
     return isRequestedValue && fullValue.error.value === undefined ? fullValue.data.value?.value : undefined
   }
 
-  /** Selects a row that was changed, unless the user has selected another one meanwhile. */
-  async function showChanged(key: Uint8Array, previousKeyHex: string | undefined): Promise<void> {
-    if (selectedKeyHex() === previousKeyHex) select(key)
-    await reread(key)
-  }
-
-  /** Writes a row if it still has the expected value. Otherwise, `present` in the result has the value that is stored. */
-  async function write(
-    input: KeyInput,
-    rowWrite: RowWrite,
-  ): Promise<{ readonly key: KeyView; readonly present?: StoredValue | undefined }> {
-    const previousKeyHex = selectedKeyHex()
-    const view = await client.keyspace.resolve.query({ key: input })
-    const key = rawKey(view.bytes)
-    const { isSet } = await client.keyspace.compareAndSet.mutate({ key, ...rowWrite })
-    const present = isSet ? undefined : await readStoredValue(key)
-    await showChanged(view.bytes, previousKeyHex)
-    return { key: view, present }
-  }
-
   async function readStoredValue(key: KeyInput): Promise<StoredValue> {
     const { value, row } = await client.keyspace.value.query({ key })
     return { value, row }
@@ -190,14 +167,16 @@ export const useRowStore = defineStore('row', () => {
   /**
    * Remembers a row as the user sees it now, for a write that waits in a queue. The user's own writes that end before it
    * are no conflict.
+   * @param shown the row as the list shows it, which may have pending values
    * @param whole the value that the user sees, if it is not the listed one
    */
-  function see(pair: PairView, whole?: Uint8Array): SeenValue {
+  function see(shown: PairView, whole?: Uint8Array): SeenValue {
+    const pair = rowList.find(shown.key.bytes) ?? shown
     const hex = bytesToHex(pair.key.bytes)
     const ownValue = ownValues.get(hex)
     return async () => {
-      if (ownValues.get(hex) !== ownValue) return ownValues.get(hex)
-      if (whole !== undefined) return whole
+      if (ownValues.get(hex) !== ownValue) return ownValues.get(hex)?.value
+      if (whole !== undefined || 'isUnsaved' in pair) return whole
       const stored = await wholeValueOf(pair)
       return isAsListed(stored, pair) ? stored.value : undefined
     }
@@ -221,7 +200,7 @@ export const useRowStore = defineStore('row', () => {
   ): Promise<boolean> {
     const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected, value, ...expiry })
     await reread(key)
-    if (isSet) ownValues.set(bytesToHex(key), value)
+    if (isSet) ownValues.set(bytesToHex(key), { value })
     return isSet
   }
 
@@ -241,10 +220,12 @@ export const useRowStore = defineStore('row', () => {
   }
 
   /** Deletes a row. The returned `putBack` undoes that, unless the row has since been written or has expired. */
-  async function remove(key: Uint8Array) {
+  async function remove(key: Uint8Array, seen: SeenValue) {
+    // An edit that the user makes right after the undo is based on this value.
+    const value = await seen().catch(() => undefined)
     const { timestamp, copy } = await client.keyspace.delete.mutate({ key: rawKey(key) })
     rowList.remove(key)
-    if (isSelected(key)) clear()
+    if (isSelected(key)) void show(key)
     const restore = async () => {
       if (copy === undefined) return client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
       const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), value: copy })
@@ -253,6 +234,7 @@ export const useRowStore = defineStore('row', () => {
     const putBack = async () => {
       const { result } = await restore()
       await reread(key)
+      if (result === 'restored') ownValues.set(bytesToHex(key), { value })
       return result
     }
     return { putBack, losesExpiry: copy !== undefined }
@@ -270,7 +252,6 @@ export const useRowStore = defineStore('row', () => {
     wholeValueOf,
     see,
     reread,
-    write,
     replace,
     revert,
     remove,

@@ -1,22 +1,29 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { Budget, MEBIBYTE } from '#base/budget'
-import { compareBytes, keyAfter, noBytes } from '#base/bytes/bytes'
-import { lowerBound } from '#base/collections'
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import { rangeContains, type KeyBounds } from '#database/model/key-range'
+import { compareBytes, keyAfter, largerKey, noBytes } from '#base/bytes/bytes'
+import { rangeContains, rangesOverlap, type KeyBounds } from '#database/model/key-range'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import type { ReadCheck } from '#tools/inspection/comparison/check-read'
 import type { PairPageRequest, PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import { useKeyLineStore } from './key-line-store'
+import {
+  countBefore,
+  readSpansIn,
+  unread,
+  without,
+  withRows,
+  type KeySpan,
+  type RegionRange,
+  type RegionRows,
+} from './region-rows'
 
 /** The number of rows that the list loads at a time. */
 export const ROWS_PER_PAGE = 100
-const MAX_ROWS_PER_REQUEST = 1000
+export const MAX_ROWS_PER_REQUEST = 1000
 /**
  * The maximum number of remote regions that one read scans, because there can be thousands of empty ones. The list
  * keeps reading while unread ones are in view.
@@ -25,26 +32,11 @@ const MAX_REMOTE_REGIONS = 8
 /** The limits of the whole list, which grows while the user scrolls. */
 const LIST_LIMITS = { bytes: 256 * MEBIBYTE, entries: 200_000 }
 
-/** A key range within one region. */
-export interface RegionRange {
-  readonly regionId: number
-  readonly range: KeyBounds
-}
-
-/** The listed rows of one region. */
-export interface RegionRows extends RegionRange {
-  /** The rows, in key order. */
-  readonly rows: readonly PairView[]
-  /** The key at which the unread rows begin, or undefined if all are read. */
-  readonly next: Uint8Array | undefined
-  /** The error that prevents reading the remaining rows. */
-  readonly error: SerializedSandboxError | undefined
-  /** What DingoDB does not guarantee for the last page of these rows. */
-  readonly check?: ReadCheck | undefined
-  /** The number of rows that a filter has read here, including those that do not match. */
-  readonly rowsRead?: number
-  /** The number of rows that a filter has left out, because a tested value cannot be decoded. */
-  readonly undecidedRows?: number
+/** Keys to read in the region with the index `at`. */
+interface Piece extends KeySpan {
+  readonly at: number
+  /** Whether the keys had rows at the last read. */
+  readonly hadRows?: boolean
 }
 
 /** The conditions that the listed rows meet. */
@@ -81,19 +73,30 @@ export const useRowsStore = defineStore('rows', () => {
   }
 
   /**
-   * Reloads the list for these ranges, with as many rows as before. The old list stays until then, and so do the rows
-   * of regions that cannot be read.
+   * Reloads the list for these ranges. It reads the same keys as before, wherever they are and whichever regions have them
+   * now, so the rows around the cursor stay listed. The old list stays until then, and so do the rows of regions that
+   * cannot be read.
    * @param ranges ranges in key order, which must not overlap
    */
   async function open(ranges: readonly RegionRange[]): Promise<void> {
     if (filter.value !== undefined) clear()
-    const listedRowCount = regions.value.reduce((sum, { rows }) => sum + rows.length, 0)
-    const createUnreadRegions = () =>
-      ranges.map((region): RegionRows => {
-        const old = canRead(region.regionId) ? undefined : regions.value.find((each) => isSameRange(each, region))
-        return old ?? unread(region)
-      })
-    scan = (signal) => scanRegions(createUnreadRegions(), 0, Math.max(ROWS_PER_PAGE, listedRowCount), signal)
+    scan = async (signal) => {
+      const oldList = regions.value
+      const oldRows = oldList.flatMap(({ rows }) => rows)
+      const rowsIn = ({ start, end }: KeySpan) => oldRows.slice(countBefore(oldRows, start), countBefore(oldRows, end))
+      const regionList = ranges.map(unread)
+      const pieces: Piece[] = []
+      for (const [at, region] of ranges.entries()) {
+        for (const span of readSpansIn(oldList, region)) {
+          const { check } = oldList.find(({ range }) => rangesOverlap(range, span)) ?? {}
+          if (canRead(region.regionId)) pieces.push({ ...span, at, hadRows: rowsIn(span).length > 0 })
+          else regionList[at] = { ...withRows(regionList[at] as RegionRows, span, rowsIn(span)), check }
+        }
+      }
+      const rowCount = await readPieces(regionList, pieces, oldRows.length + ROWS_PER_PAGE, signal)
+      await readPieces(regionList, gapsOf(regionList), ROWS_PER_PAGE - rowCount, signal)
+      return regionList
+    }
     await list.load()
     revision.value += 1
   }
@@ -114,13 +117,23 @@ export const useRowsStore = defineStore('rows', () => {
     revision.value += 1
   }
 
-  /** Reads the next page, beginning in the region with this index. */
-  function readMore(startIndex: number): Promise<void> {
+  /**
+   * Reads the next unread rows, beginning in the region with this index.
+   * @param from the key at which to begin. A filter always continues where it has stopped.
+   */
+  function readMore(startIndex: number, from: Uint8Array = noBytes, maxRows = ROWS_PER_PAGE): Promise<void> {
     const listFilter = filter.value
-    scan = (signal) =>
-      listFilter
-        ? filterRegion(regions.value, startIndex, listFilter)
-        : scanRegions(regions.value, startIndex, ROWS_PER_PAGE, signal)
+    scan = async (signal) => {
+      if (listFilter) return filterRegion(regions.value, startIndex, listFilter)
+      const regionList = regions.value.map((region, at) =>
+        at === startIndex ? { ...region, error: undefined } : region,
+      )
+      const pieces = gapsOf(regionList)
+        .filter((gap) => gap.at >= startIndex && rangesOverlap(gap, { start: from }))
+        .map((gap) => ({ ...gap, start: largerKey(gap.start, from) }))
+      await readPieces(regionList, pieces, maxRows, signal)
+      return regionList
+    }
     return list.load()
   }
 
@@ -131,68 +144,74 @@ export const useRowsStore = defineStore('rows', () => {
     listFilter: ListFilter,
   ): Promise<readonly RegionRows[]> {
     const region = regionList[at]
-    if (region?.next === undefined) return regionList
+    const gap = region?.gaps[0]
+    if (region === undefined || gap === undefined) return regionList
     const { range, rowsRead = 0, undecidedRows = 0 } = region
     try {
       checkSize(regionList)
-      const request = { ...pageRequest(region.next, range), limit: MAX_ROWS_PER_REQUEST, rowsBefore: rowsRead }
+      const request = { ...pageRequest(gap.start, range), limit: MAX_ROWS_PER_REQUEST, rowsBefore: rowsRead }
       const page = await client.keyspace.filteredPage.query({ ...listFilter, ...request })
       addTables(page.tables)
-      const extendedList = regionList.with(at, {
-        ...region,
+      return regionList.with(at, {
+        ...withRows(region, { start: gap.start, end: page.nextKey ?? gap.end }, page.pairs),
+        error: undefined,
+        check: page.check,
         rowsRead: rowsRead + page.rowsRead,
         undecidedRows: undecidedRows + page.undecidedRows,
       })
-      addPage(extendedList, at, at, page)
-      return extendedList
     } catch (thrown) {
       return regionList.with(at, { ...region, error: toApiError(thrown) })
     }
   }
 
-  /** Reads up to `maxRows` more rows, and returns the extended list. */
-  async function scanRegions(
-    initialRegions: readonly RegionRows[],
-    startIndex: number,
+  /** Reads up to `maxRows` rows of these pieces into `regionList`, and returns their number. Adjacent pieces share a request. */
+  async function readPieces(
+    regionList: RegionRows[],
+    pieces: readonly Piece[],
     maxRows: number,
     signal: AbortSignal,
-  ): Promise<readonly RegionRows[]> {
-    const regionList = [...initialRegions]
-    let remainingRows = maxRows
-    let at = startIndex
+  ): Promise<number> {
+    let remaining = pieces
+    let rowCount = 0
     let regionsLeft = session.remote === undefined ? Infinity : MAX_REMOTE_REGIONS
-    /** Whether regions are read one by one, which they are after an error, to find the one that fails. */
+    /** Whether pieces are read one by one, which they are after an error, to find the region that fails. */
     let isOneByOne = false
-    while (at < regionList.length && remainingRows > 0 && regionsLeft > 0 && !signal.aborted) {
-      const firstRegion = regionList[at]
-      const isSkipped = firstRegion?.error !== undefined && at !== startIndex
-      if (firstRegion?.next === undefined || isSkipped || !canRead(firstRegion.regionId)) {
-        at += 1
-        continue
-      }
-      const lastIndex = isOneByOne ? at : Math.min(lastAdjacentIndex(regionList, at), at + regionsLeft - 1)
-      const regionCount = lastIndex - at + 1
+    const regionOf = ({ at }: Piece) => regionList[at] as RegionRows
+    const isWanted = (piece: Piece) =>
+      regionOf(piece).error === undefined &&
+      canRead(regionOf(piece).regionId) &&
+      (regionsLeft > 0 || piece.hadRows === true)
+    for (;;) {
+      remaining = remaining.filter(isWanted)
+      const [first] = remaining
+      if (first === undefined || rowCount >= maxRows || signal.aborted) return rowCount
+      const batch = adjacentPieces(remaining, isOneByOne ? 1 : regionsLeft)
+      const { end } = batch.at(-1) ?? first
+      const region = regionOf(first)
       try {
         checkSize(regionList)
+        const hasGapBefore = region.gaps.some(({ start }) => compareBytes(start, first.start) < 0)
         const page = await client.keyspace.page.query({
-          ...pageRequest(firstRegion.next, { start: firstRegion.range.start, end: regionList[lastIndex]?.range.end }),
-          limit: Math.min(remainingRows, MAX_ROWS_PER_REQUEST),
-          rowsBefore: firstRegion.rows.length,
+          ...pageRequest(first.start, { start: region.range.start, end }),
+          limit: Math.min(maxRows - rowCount, MAX_ROWS_PER_REQUEST),
+          rowsBefore: hasGapBefore ? undefined : countBefore(region.rows, first.start),
         })
-        if (signal.aborted) break
+        if (signal.aborted) return rowCount
         addTables(page.tables)
-        remainingRows -= page.pairs.length
-        at = addPage(regionList, at, lastIndex, page)
-        regionsLeft -= regionCount
+        rowCount += page.pairs.length
+        const span = { start: first.start, end: page.nextKey ?? end }
+        for (const piece of batch.filter((each) => rangesOverlap(each, span)))
+          regionList[piece.at] = { ...withRows(regionOf(piece), span, page.pairs), check: page.check }
+        remaining = remaining.flatMap((piece) => without([piece], span).map((rest) => ({ ...piece, ...rest })))
+        regionsLeft -= batch.length
       } catch (thrown) {
-        if (lastIndex === at) {
-          regionList[at] = { ...firstRegion, error: toApiError(thrown) }
-          at += 1
+        if (batch.length > 1) isOneByOne = true
+        else {
+          regionList[first.at] = { ...region, error: toApiError(thrown) }
           regionsLeft -= 1
-        } else isOneByOne = true
+        }
       }
     }
-    return regionList
   }
 
   function addTables(newTables: readonly RowTable[]): void {
@@ -200,31 +219,14 @@ export const useRowsStore = defineStore('rows', () => {
     tables.value = new Map([...tables.value, ...newTables.map((table) => [table.tableId, table] as const)])
   }
 
-  /** Returns the index of the last of the adjacent unread regions that one scan from `firstIndex` can cover. */
-  function lastAdjacentIndex(regionList: readonly RegionRows[], firstIndex: number): number {
-    let lastIndex = firstIndex
-    for (;;) {
-      const end = regionList[lastIndex]?.range.end
-      const after = regionList[lastIndex + 1]
-      const isAdjacent = end !== undefined && after?.range.start !== undefined && isSameKey(end, after.range.start)
-      const isUnread = after?.next !== undefined && after.rows.length === 0 && after.error === undefined
-      if (!isAdjacent || !isUnread || !canRead(after.regionId)) return lastIndex
-      lastIndex += 1
-    }
-  }
-
   /**
-   * Inserts a written row, unless it is outside the part that was read, or does not match the filter. A listed row stays
-   * although it no longer matches, because the user may still be editing it.
+   * Inserts a row that was read, unless it does not match the filter. A listed row stays although it no longer matches,
+   * because the user may still be editing it.
    */
   function upsertRow(row: PairView): void {
     const listFilter = filter.value
-    if (listFilter === undefined || find(row.key.bytes) !== undefined) insertRow(row)
+    if (listFilter === undefined || find(row.key.bytes) !== undefined) setRow(row.key.bytes, row)
     else void insertIfMatching(row.key.bytes, listFilter)
-  }
-
-  function insertRow(row: PairView): void {
-    editRowsAt(row.key.bytes, (rows, index, exists) => rows.toSpliced(index, exists ? 1 : 0, row))
   }
 
   async function insertIfMatching(key: Uint8Array, listFilter: ListFilter): Promise<void> {
@@ -232,41 +234,26 @@ export const useRowsStore = defineStore('rows', () => {
     // The open row shows the error of its own read.
     const page = await client.keyspace.filteredPage.query(request).catch(() => undefined)
     const [match] = page?.pairs ?? []
-    if (match !== undefined && filter.value === listFilter && find(key) === undefined) insertRow(match)
+    if (match !== undefined && filter.value === listFilter && find(key) === undefined) setRow(key, match)
   }
 
-  function remove(key: Uint8Array): void {
-    editRowsAt(key, (rows, index, exists) => (exists ? rows.toSpliced(index, 1) : rows))
-  }
+  const remove = (key: Uint8Array) => setRow(key, undefined)
 
-  function editRowsAt(
-    key: Uint8Array,
-    edit: (rows: readonly PairView[], index: number, exists: boolean) => readonly PairView[],
-  ): void {
+  /** Records what a read of one key has found. A filter's scan has no gaps, so it ignores keys that it has not reached. */
+  function setRow(key: Uint8Array, row: PairView | undefined): void {
     revision.value += 1
-    const position = positionOf(key)
+    const isAffected = ({ range, gaps }: RegionRows) =>
+      rangeContains(range, key) && (filter.value === undefined || !gaps.some((gap) => rangeContains(gap, key)))
+    const span = { start: key, end: keyAfter(key) }
     list.patch((regionList) =>
-      position === undefined
-        ? regionList
-        : regionList.map((region) =>
-            region === position.region
-              ? { ...region, rows: edit(region.rows, position.index, position.row !== undefined) }
-              : region,
-          ),
+      regionList.map((region) => (isAffected(region) ? withRows(region, span, row ? [row] : []) : region)),
     )
   }
 
   function find(key: Uint8Array): PairView | undefined {
-    return positionOf(key)?.row
-  }
-
-  /** Returns the region and index at which a key belongs, or undefined if that part of the list is not read yet. */
-  function positionOf(key: Uint8Array) {
-    const region = regions.value.find(({ range }) => rangeContains(range, key))
-    if (region === undefined || (region.next !== undefined && compareBytes(key, region.next) >= 0)) return undefined
-    const index = lowerBound(region.rows, (row) => compareBytes(row.key.bytes, key) < 0)
-    const row = region.rows[index]
-    return { region, index, row: row !== undefined && isSameKey(row.key.bytes, key) ? row : undefined }
+    const rows = regions.value.find(({ range }) => rangeContains(range, key))?.rows ?? []
+    const row = rows[countBefore(rows, key)]
+    return row !== undefined && isSameKey(row.key.bytes, key) ? row : undefined
   }
 
   function clear(): void {
@@ -316,12 +303,17 @@ function checkSize(regions: readonly RegionRows[]): void {
     }
 }
 
-const unread = (region: RegionRange): RegionRows => ({
-  ...region,
-  rows: [],
-  next: region.range.start ?? noBytes,
-  error: undefined,
-})
+const gapsOf = (regionList: readonly RegionRows[]): Piece[] =>
+  regionList.flatMap(({ gaps }, at) => gaps.map((gap) => ({ ...gap, at })))
+
+/** Returns the first piece and those that follow it without a gap, up to `maxCount` in all. */
+function adjacentPieces(pieces: readonly Piece[], maxCount: number): readonly Piece[] {
+  const firstApart = pieces.findIndex(({ start }, index) => {
+    const end = pieces[index - 1]?.end
+    return index > 0 && (index >= maxCount || end === undefined || !isSameKey(end, start))
+  })
+  return firstApart < 0 ? pieces : pieces.slice(0, firstApart)
+}
 
 const pageRequest = (
   from: Uint8Array,
@@ -338,33 +330,3 @@ const isSameRange = (one: RegionRange, other: RegionRange) =>
   one.regionId === other.regionId &&
   isSameKey(one.range.start ?? noBytes, other.range.start ?? noBytes) &&
   isSameKey(one.range.end ?? noBytes, other.range.end ?? noBytes)
-
-/** Distributes a page over its regions, and returns the index of the first region that is not fully read. */
-function addPage(
-  regionList: RegionRows[],
-  firstIndex: number,
-  lastIndex: number,
-  {
-    pairs,
-    nextKey,
-    check,
-  }: { readonly pairs: readonly PairView[]; readonly nextKey: Uint8Array | undefined } & Pick<RegionRows, 'check'>,
-): number {
-  let used = 0
-  for (let regionIndex = firstIndex; regionIndex <= lastIndex; regionIndex += 1) {
-    const region = regionList[regionIndex]
-    if (region === undefined) break
-    const firstPairIndex = used
-    while (used < pairs.length && rangeContains(region.range, pairs[used]?.key.bytes ?? noBytes)) used += 1
-    const isPartial = nextKey !== undefined && rangeContains({ end: region.range.end }, nextKey)
-    regionList[regionIndex] = {
-      ...region,
-      rows: [...region.rows, ...pairs.slice(firstPairIndex, used)],
-      next: isPartial ? nextKey : undefined,
-      error: undefined,
-      check,
-    }
-    if (isPartial) return regionIndex
-  }
-  return lastIndex + 1
-}

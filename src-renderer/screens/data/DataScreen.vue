@@ -3,7 +3,7 @@
 
 import { Plus, RotateCw } from '@lucide/vue'
 import { useMediaQuery, watchDebounced } from '@vueuse/core'
-import { computed, ref, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bytesToHex } from '#base/bytes/hex'
 import { rangeContains } from '#database/model/key-range'
@@ -27,6 +27,7 @@ import { pauseWhenHidden, onShownAgain, useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import { tableLabel } from '#tools/inspection/common/table-label'
+import type { PairView } from '#tools/inspection/keys/pair-page'
 import { provideDataCommands } from './data-commands'
 import { useDataRoute } from './data-route'
 import DeletionDialog from './DeletionDialog.vue'
@@ -37,19 +38,22 @@ import NewTable from './new-table/NewTable.vue'
 import RowTransfers from './row-files/RowTransfers.vue'
 import LockList from './rows/LockList.vue'
 import type { MarkedRows } from './rows/marked-rows'
-import NewRow from './rows/NewRow.vue'
+import { useRowChanges } from './rows/row-changes'
 import RowDetail from './rows/RowDetail.vue'
+import RowFormPane from './rows/RowFormPane.vue'
 import RowsView from './rows/RowsView.vue'
 import SelectedRows from './rows/SelectedRows.vue'
 import { useRowList } from './rows/use-row-list'
 import { useRowRemoval } from './rows/use-row-removal'
 import { useRowSelection } from './rows/use-row-selection'
 import { useRowSummary } from './rows/use-row-summary'
+import { useRowWrite, type RowWrite } from './rows/use-row-write'
 import StructureView from './StructureView.vue'
 import TableDropdown from './TableDropdown.vue'
 import TableHeading from './TableHeading.vue'
 import TableMenu from './TableMenu.vue'
 import { useDataViews } from './use-data-views'
+import { useOpenOnLive } from './use-open-on-live'
 import { useReadOnlyReason } from './use-read-only-reason'
 import { useTableRedirect } from './use-table-redirect'
 import { useVectorTable, VectorAside, VectorTableViews } from './use-vector-table'
@@ -85,16 +89,21 @@ const lockList = useTemplateRef<InstanceType<typeof LockList>>('lockList')
 const vectorViews = useTemplateRef<{ read(): Promise<void> }>('vectorViews')
 const selection = useRowSelection(dataRoute)
 const isAdding = ref(false)
-const isEditing = ref(false)
+/** The row as it was when its form opened. The form keeps it even if other clients change or delete the row. */
+const editedRow = shallowRef<PairView>()
 const focusedColumn = ref<number>()
 const isDrawerOpen = ref(false)
-const { changes, keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected } = useRowRemoval({
-  table,
-  tableName: () => name.value,
+const changes = useRowChanges(
+  () => ({ id: table.value, name: name.value }),
+  (keys) => keys.length > 0 && void selection.select(new Set(keys.map(({ bytes }) => bytesToHex(bytes)))),
+)
+const writeRow = useRowWrite(changes)
+const prepareLive = useOpenOnLive()
+const { rowsToDelete, isConfirmingDelete, countToDelete, remove, removeSelected } = useRowRemoval(
+  changes,
   selection,
-  isAdding,
   close,
-})
+)
 
 const canWrite = computed(() => session.capabilities.write)
 const readOnlyReason = useReadOnlyReason()
@@ -112,7 +121,7 @@ const hintText = computed(() => {
   return canChangeTable.value ? t('sentences', { first, second: t('data.editHint') }) : first
 })
 const hasColumns = computed(() => node.value?.rowFormat === 'columns')
-const rowTable = computed(() => rowsStore.tables.get(tableId.value ?? 0))
+const rowTable = computed(() => rowsStore.tables.get(tableId.value ?? 0) ?? regions.detail.value?.newRows?.rowTable)
 const name = computed(() => (table.value === 'all' ? t('data.allKeys') : node.value ? tableLabel(node.value) : ''))
 /** Whether the table does not exist, because the URL is old or another client has deleted it. */
 const isGone = computed(
@@ -151,7 +160,7 @@ pauseWhenHidden(
 
 function showSelectedKey(): void {
   isAdding.value = false
-  isEditing.value = false
+  editedRow.value = undefined
   if (key.value === undefined || hasVectors.value) row.clear()
   else if (row.selectedRow === undefined || bytesToHex(row.selectedRow.key.bytes) !== keyHex.value)
     void row.show(key.value)
@@ -183,38 +192,50 @@ async function add(): Promise<void> {
   if (isAdding.value || !(await mayDiscardVisible())) return
   selection.dropSeveral()
   void updateQuery({ view: undefined })
+  editedRow.value = undefined
   isAdding.value = true
   isDrawerOpen.value = true
 }
 
 async function edit(): Promise<void> {
   if (rowsView.value?.finishEdit() === false) return
-  // The form must begin with the values that are still being saved. The user may keep typing in the grid meanwhile.
-  const editedKeyHex = keyHex.value
-  await changes.settled()
-  if (keyHex.value !== editedKeyHex || rowsView.value?.isEditingCell() === true) return
+  if (editedRow.value !== undefined) return
   if (isAdding.value && !(await mayDiscardVisible())) return
   isAdding.value = false
   const source = rowsView.value?.activeColumn()?.source
   focusedColumn.value = typeof source === 'number' ? source : undefined
-  isEditing.value = true
+  editedRow.value = selection.rows.value[0] ?? openPair()
   isDrawerOpen.value = true
 }
 
-function endEdit(): void {
-  isEditing.value = false
+/** Returns the row whose details are open. A filter may hide it from the list. */
+function openPair(): PairView | undefined {
+  const { key: openKey, value, valueBytes = 0, row: cells } = row.selectedRow ?? {}
+  return openKey && value && { key: openKey, value, valueBytes, row: cells }
+}
+
+function removeOpenRow(): void {
+  const pair = selection.rows.value[0] ?? openPair()
+  if (pair !== undefined) void remove([pair])
+}
+
+async function closeForm(): Promise<void> {
+  showSelectedKey()
+  // The first row of a table brings the grid.
+  await nextTick()
   rowsView.value?.focus()
+}
+
+/** Closes the form and selects its row at once, so that the user's next keys do not depend on the cluster. */
+function saveForm(write: RowWrite, isWatched: boolean): void {
+  writeRow({ ...write, onTrace: isWatched ? prepareLive() : undefined })
+  void closeForm()
+  void updateQuery({ key: bytesToHex(write.pair.key.bytes) })
 }
 
 function close(): void {
   isDrawerOpen.value = false
   void selection.select(new Set())
-  rowsView.value?.focus()
-}
-
-function onRowSaved(hex: string): void {
-  isAdding.value = false
-  void updateQuery({ key: hex })
   rowsView.value?.focus()
 }
 
@@ -339,7 +360,7 @@ provideDataCommands({
           :whole-keys="table === 'all'"
           :is-empty
           :why-read-only="readOnlyReason ?? whyReadOnly"
-          :is-form-open="isAdding || isEditing"
+          :is-form-open="isAdding || editedRow !== undefined"
           :changes
           @select="selectRows"
           @open="isDrawerOpen = true"
@@ -364,10 +385,10 @@ provideDataCommands({
       v-model:open="isConfirmingDelete"
       danger
       :title="t('data.deleteRows', countToDelete)"
-      :confirm-label="t('data.delete', countToDelete, keysToDelete.length)"
-      @confirm="remove(keysToDelete)"
+      :confirm-label="t('data.delete', countToDelete, rowsToDelete.length)"
+      @confirm="remove(rowsToDelete)"
     >
-      <KeyNames :keys="keysToDelete" />
+      <KeyNames :keys="rowsToDelete.map((each) => each.key)" />
     </ConfirmDialog>
     <DeletionDialog />
     <RowTransfers
@@ -379,28 +400,26 @@ provideDataCommands({
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">
         <VectorAside v-if="vectors" :table="vectors" :can-write="canChangeTable" @close="isDrawerOpen = false" />
-        <NewRow
-          v-else-if="isAdding"
+        <RowFormPane
+          v-else-if="isAdding || editedRow"
+          :key="editedRow?.key.text ?? ''"
           :table-id
-          :regions
-          :has-columns
-          :is-transactional="tableId !== undefined && regions.segments.value.some(canBeLocked)"
-          @edited="changes.addUndo"
-          @saved="onRowSaved"
-          @cancel="showSelectedKey"
+          :detail="regions.detail.value"
+          :row="editedRow"
+          :focused-column
+          :settled="changes.settled"
+          @save="saveForm"
+          @cancel="closeForm"
         />
         <SelectedRows v-else-if="selection.isSeveral.value" :rows="selection.rows.value" @close="close" />
         <RowDetail
           v-else-if="keyHex !== undefined"
           :key="keyHex"
-          :editing="isEditing"
-          :focused-column
           :regions
           :region-id="regionOfKey"
           :can-write="canChangeRow"
-          @update:editing="$event ? edit() : endEdit()"
-          @edited="changes.addUndo"
-          @remove="row.selectedRow && remove([row.selectedRow.key])"
+          @edit="edit"
+          @remove="removeOpenRow"
           @close="close"
         />
         <p v-else-if="!isEmpty" class="hint">{{ hintText }}</p>

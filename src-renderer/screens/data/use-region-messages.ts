@@ -1,5 +1,6 @@
 import { roleOfStore } from '#database/model/store'
-import { useRowsStore, type RegionRows } from '#renderer/parts/tables/rows-store'
+import { isRead, type RegionRows } from '#renderer/parts/tables/region-rows'
+import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -49,8 +50,8 @@ export function useRegionMessages(regions: () => TableRegions) {
     const role = roleOfStore(overview.storesById.get(segmentOf(region)?.storeIds[0] ?? 0) ?? {})
     if (role === 'index') return t('data.vectorsNotListed')
     if (role === 'document') return t('data.documentsNotListed')
-    if (rowsStore.filter !== undefined && region.next !== undefined) return ''
-    const exact = region.next === undefined ? region.rows.length : rowsStore.counts?.get(region.regionId)
+    if (rowsStore.filter !== undefined && !isRead(region)) return ''
+    const exact = isRead(region) ? region.rows.length : rowsStore.counts?.get(region.regionId)
     const count = exact ?? (rowsStore.counts ? undefined : segmentOf(region)?.keyCount)
     if (count === undefined) return ''
     return t(exact === undefined ? 'data.aboutRows' : 'data.rows', { count: formatCount(count, locale.value) }, count)

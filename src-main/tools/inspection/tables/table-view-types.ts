@@ -1,8 +1,9 @@
 import type { MeasuredSize } from '#database/model/mapped-region'
-import type { RowColumn } from '#database/model/rows/row-columns'
+import type { CodecVersion, RowColumn } from '#database/model/rows/row-columns'
 import type { TableProblem } from '#database/model/rows/table-description'
 import type { VectorIndexDefinition } from '#database/model/vector-index'
 import type { KeyView, TableSource } from '../keys/key-view'
+import type { RowTable } from '../keys/row-view'
 
 /** A schema in the tree of tables. */
 export interface SchemaNode {
@@ -60,10 +61,24 @@ export interface TableDetail extends TableSizeView {
   readonly partitions: PartitionView[]
   /** The bytes that the store has before the keys from each `start` on. Undefined with transactions or hash partitions. */
   readonly rawPrefixes?: ReadonlyArray<{ readonly start: Uint8Array; readonly prefix: Uint8Array }> | undefined
+  /** Undefined if this program cannot tell in which partition a key belongs. */
+  readonly newRows?: NewRowLayout | undefined
   /** Whether some keys of the table have no region, so that its list and its count can lack rows. */
   readonly lacksRegions?: boolean
   /** The table's definition as protobuf JSON. */
   readonly json: string
+}
+
+/** All that is needed to encode the key of a table's new row. */
+export interface NewRowLayout {
+  readonly tableId: number
+  /** The key prefix of each partition. */
+  readonly prefixes: readonly Uint8Array[]
+  /** The user keys at which the second and all later partitions start, or undefined if a hash chooses the partition. */
+  readonly boundaries: readonly Uint8Array[] | undefined
+  readonly codecVersion: CodecVersion
+  /** Undefined for a key-value table. */
+  readonly rowTable: RowTable | undefined
 }
 
 /** A region of a partition, or a partition that has no region yet. */

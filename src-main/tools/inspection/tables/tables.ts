@@ -9,6 +9,7 @@ import type { DeletionCount } from '#database/client/regions/region-deletions'
 import { regionIdIn, undefinedOnErrno } from '#database/client/table-calls'
 import type { DefinedTable } from '#database/client/table-client'
 import {
+  codecForNewRows,
   createTablesRequest,
   type TableReplication,
   PARTITION_PREFIX_LENGTH,
@@ -42,6 +43,7 @@ import type { ClusterReader } from '../cluster-reader'
 import { exampleTable } from '../common/example-table'
 import { keyViewOf, type TableNames, type TableSource } from '../keys/key-view'
 import { formatUserKey } from '../keys/row-names'
+import { rowTable } from '../keys/row-view'
 import { readStores, runningStoreIds } from '../nodes/read-stores'
 import { messageJson } from '../plain-message'
 import { runningLeader } from '../regions/region-facts'
@@ -176,12 +178,25 @@ export async function readTableDetail(
       )
     }),
     rawPrefixes: rawPrefixesOf(table, keyEncoder),
+    newRows: newRowLayoutOf(table, keyEncoder),
     lacksRegions: hasKeysWithoutRegion(
       table,
       regions.map(({ entry }) => entry.range),
     ),
     ...sizeOfRegions(regions),
     json: messageJson(TableDefinitionSchema, table.definition),
+  }
+}
+
+function newRowLayoutOf(table: CatalogueTable, { layout, prefixes }: TableKeys): TableDetail['newRows'] {
+  // Only the SQL layer writes to tables with a hash ring.
+  if (layout.strategy === 'unknown' || (layout.strategy === 'hash' && layout.ring !== undefined)) return undefined
+  return {
+    tableId: table.tableId,
+    prefixes,
+    boundaries: layout.strategy === 'range' ? layout.boundaries : undefined,
+    codecVersion: codecForNewRows(table.definition),
+    rowTable: rowTable(table),
   }
 }
 

@@ -4,7 +4,7 @@ import { computed, onMounted, ref, useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { markText } from '#base/strings/spreadsheet-text'
 import { columnTypeOf } from '#database/model/rows/row-columns'
-import { withTypedText } from '#renderer/parts/tables/cell-input'
+import { NULL_KEY, withTypedText } from '#renderer/parts/tables/cell-input'
 import { keyName } from '#renderer/parts/tables/key-ranges'
 import { useRowStore } from '#renderer/parts/tables/row-store'
 import { belongsToInputMethod, formatBinding, matchesBinding } from '#renderer/services/commands/key-binding'
@@ -28,7 +28,6 @@ const { edit, cell, leftPx, topPx, viewWidthPx, viewHeightPx, rowHeightPx } = de
 const emit = defineEmits<{ save: [step: number, arrow?: KeyboardEvent]; cancel: []; pasteBlock: [copied: string] }>()
 
 const MIN_FIELD_PX = 120
-const NULL_KEY = 'Mod+Shift+L'
 
 const { t } = useI18n()
 const id = useId()

@@ -3,16 +3,15 @@ import { computed } from 'vue'
 import { isUnreadable } from '#database/model/rows/cells'
 import { keyName } from '#renderer/parts/tables/key-ranges'
 import type { PairView } from '#tools/inspection/keys/pair-page'
+import { usePendingChanges } from '../pending-changes'
 import LockMark from '../rows/LockMark.vue'
 import { tokenizeJson } from '../values/json-tokens'
 import { previewOfValue } from '../values/value-preview'
-import type { PendingCells } from './pending-cells'
 import type { PlacedColumn } from './use-column-layout'
 
 /** Shows one row of the list. A plain pair in a table with columns is a single cell with its key and value. */
-const { pair, pending, columns } = defineProps<{
+const { pair, columns } = defineProps<{
   pair: PairView
-  pending: PendingCells
   columns: readonly PlacedColumn[]
   /** The places of the first and the last selected column, if the row is selected. */
   selected: { readonly first: number; readonly last: number } | undefined
@@ -24,12 +23,12 @@ const { pair, pending, columns } = defineProps<{
   savingText: string
 }>()
 
-const shown = computed(() => pending.applyTo(pair))
+const pending = usePendingChanges()
 const cells = computed(() =>
   columns.map((column) => {
     const { source, isKey, isNumber, isFixed } = column
-    const text = column.preview(shown.value)
-    const cell = typeof source === 'number' ? (shown.value.row?.cells[source] ?? null) : text
+    const text = column.preview(pair)
+    const cell = typeof source === 'number' ? (pair.row?.cells[source] ?? null) : text
     const quiet = source === 'size' || cell === null || isUnreadable(cell)
     const classes = {
       key: isKey,
@@ -40,7 +39,7 @@ const cells = computed(() =>
       quiet,
     }
     const tokens = source === 'value' && /^[[{]/.test(text) ? tokenizeJson(text) : undefined
-    return { column, text, classes, tokens, unsaved: pending.at(pair.key, source) }
+    return { column, text, classes, tokens, unsaved: pending.changeAt(pair.key, source) }
   }),
 )
 </script>

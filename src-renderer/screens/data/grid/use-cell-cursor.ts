@@ -1,10 +1,25 @@
 import { clamp, useEventListener } from '@vueuse/core'
-import { computed, ref, shallowRef } from 'vue'
+import { computed, ref, shallowRef, watch } from 'vue'
 import { useMarkedRows, type MarkedRows } from '../rows/marked-rows'
 import type { ListLine } from '../rows/row-lines'
 
+/** Unread keys `[start, end)`, in hex. */
+export interface CursorGap {
+  readonly start: string
+  readonly end: string | undefined
+}
+
+/** A move by a number of rows. A negative number moves up. */
+interface Move {
+  readonly fromId: string
+  readonly rows: number
+  readonly isExtending: boolean
+}
+
 interface CursorOptions {
   readonly lines: () => readonly ListLine[]
+  /** Returns the unread keys that the cursor does not pass, in order. */
+  readonly gaps: () => readonly CursorGap[]
   readonly marked: () => MarkedRows
   /** Returns the place of the last column that can be selected. */
   readonly lastPlace: () => number
@@ -13,11 +28,18 @@ interface CursorOptions {
   readonly select: (rows: MarkedRows) => void
   /** Selects the rows of a drag, and resolves when that is done or refused. */
   readonly onDragEnd: (rows: MarkedRows) => Promise<void>
+  /** Receives the index of the line that a key has reached, or -1 if only the column has changed. */
+  readonly onMove: (index: number) => void
   readonly onOpen: () => void
   readonly onDoubleClick: (index: number, place: number) => void
 }
 
-/** Selects cells with keys and the pointer. The selection consists of a range of columns in each of the marked rows. */
+/**
+ * Selects cells with keys and the pointer. The selection consists of a range of columns in each of the marked rows.
+ *
+ * The cursor is a key and a column, so it stays in place when the list changes, even if its row leaves the list. A move
+ * never skips unread rows: it waits at their edge, and ends when they have arrived.
+ */
 export function useCellCursor(options: CursorOptions) {
   const { lines, marked, lastPlace, pageSize, select, onOpen, onDoubleClick } = options
   /** The rows of a drag. They are selected only at its end, or their details would cover the cells under the pointer. */
@@ -40,6 +62,13 @@ export function useCellCursor(options: CursorOptions) {
   /** Whether whole rows are selected. One cell never counts as a row, even in a table with a single column. */
   const hasWholeRows = ref(false)
 
+  /** The move that has met a gap, and the row at which the cursor waits. */
+  const waitingMove = shallowRef<Move & { readonly gap: CursorGap; readonly reachedId: string }>()
+  /** Whether the row that the user means is not in the list. */
+  const lacksRow = computed(
+    () => waitingMove.value !== undefined || (rows.activeId.value !== undefined && activeIndex.value < 0),
+  )
+
   function moveToColumn(place: number, isExtending = false): void {
     activePlace.value = clamp(place, 0, lastPlace())
     if (!isExtending) anchorPlace.value = activePlace.value
@@ -49,6 +78,7 @@ export function useCellCursor(options: CursorOptions) {
   function moveTo(index: number, place: number, isExtending = false): void {
     const line = lines()[index]
     if (line?.kind !== 'row') return
+    waitingMove.value = undefined
     moveToColumn(place, isExtending)
     if (!isExtending) select(new Set([line.id]))
     else if (index !== activeIndex.value) rows.extendTo(index)
@@ -65,28 +95,77 @@ export function useCellCursor(options: CursorOptions) {
     rows.markAll()
   }
 
-  const firstRow = (from = 0) => lines().findIndex(({ kind }, index) => kind === 'row' && index >= from)
-  const lastRow = (to = Infinity) => lines().findLastIndex(({ kind }, index) => kind === 'row' && index <= to)
-
-  /** Returns the index of the nearest row at least `step` lines from the active one, or of the row at that end of the list. */
-  function rowAfter(step: number): number {
-    const to = activeIndex.value + step
-    const rowIndex = step > 0 ? firstRow(to) : lastRow(to)
-    if (rowIndex >= 0) return rowIndex
-    return step > 0 ? lastRow() : firstRow()
+  /** Returns the index of the last line that a move reaches, or -1, and the gap that stops it. */
+  function follow({ fromId, rows: count }: Move): { readonly index: number; readonly gap?: CursorGap } {
+    const all = lines()
+    const direction = Math.sign(count)
+    const gap =
+      direction > 0
+        ? options.gaps().find(({ end }) => end === undefined || end > fromId)
+        : options.gaps().findLast(({ start }) => start < fromId)
+    const isBeyond = (id: string, bound: string) => (direction > 0 ? id > bound : id < bound)
+    let index = -1
+    let remaining = Math.abs(count)
+    for (let at = direction > 0 ? 0 : all.length - 1; remaining > 0 && all[at] !== undefined; at += direction) {
+      const { kind, id } = all[at] as ListLine
+      if (kind !== 'row' || !isBeyond(id, fromId)) continue
+      if (gap !== undefined && isBeyond(id, gap.start)) break
+      index = at
+      remaining -= 1
+    }
+    if (remaining > 0 && gap !== undefined) return { index, gap }
+    // At the end of the list, a cursor whose row is gone takes the nearest one.
+    const indexOfStart = all.findIndex(({ id }) => id === fromId)
+    return { index: index >= 0 ? index : indexOfStart >= 0 || count === 0 ? indexOfStart : edgeRow(direction) }
   }
 
-  /** Moves as a navigation key asks, and returns the index of the line. Returns undefined for other keys. */
-  function moveByKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): number | undefined {
+  const edgeRow = (direction: number) =>
+    lines()[direction > 0 ? 'findLastIndex' : 'findIndex'](({ kind }) => kind === 'row')
+
+  function carryOut(move: Move): number {
+    const { index, gap } = follow(move)
+    const reachedId = lines()[index]?.id ?? move.fromId
+    const isStillWaiting = gap !== undefined && reachedId === waitingMove.value?.reachedId
+    if (!isStillWaiting) {
+      moveTo(index, activePlace.value, move.isExtending)
+      options.onMove(index)
+    }
+    waitingMove.value = gap && { ...move, gap, reachedId }
+    return gap === undefined ? index : -1
+  }
+  watch(lines, () => waitingMove.value && carryOut(waitingMove.value))
+  watch(rows.activeId, (id) => id !== waitingMove.value?.reachedId && stopWaiting())
+  const stopWaiting = () => void (waitingMove.value = undefined)
+
+  /**
+   * Moves to a column, and by a number of rows. An infinite number reaches the first or the last listed row.
+   * @returns the index of the row's line, or -1 if it is not listed yet
+   */
+  function moveBy(count: number, place: number, isExtending = false): number {
+    moveToColumn(place, isExtending)
+    const activeId = rows.activeId.value
+    if (Number.isFinite(count) && activeId !== undefined) {
+      const { fromId = activeId, rows: earlierCount = 0 } = waitingMove.value ?? {}
+      return carryOut({ fromId, rows: earlierCount + count, isExtending })
+    }
+    // Without a cursor, the first Down or Up selects the first row.
+    const isFromTop = Number.isFinite(count) && count > 0
+    const index = isFromTop ? follow({ fromId: '', rows: count, isExtending }).index : edgeRow(count)
+    moveTo(index, place, isExtending)
+    options.onMove(index)
+    return index
+  }
+
+  /** Moves as a navigation key asks, and returns whether it is one. */
+  function moveByKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent): boolean {
     const step = ctrlKey || metaKey ? Infinity : 1
     const page = pageSize()
     const toCorner = step === Infinity ? step : 0
     const down = { ArrowDown: step, ArrowUp: -step, PageDown: page, PageUp: -page, End: toCorner, Home: -toCorner }[key]
     const right = { ArrowRight: step, ArrowLeft: -step, End: Infinity, Home: -Infinity }[key]
-    if (down === undefined && right === undefined) return undefined
-    const index = rowAfter(down ?? 0)
-    moveTo(index, activePlace.value + (right ?? 0), shiftKey)
-    return index
+    if (down === undefined && right === undefined) return false
+    moveBy(down ?? 0, activePlace.value + (right ?? 0), shiftKey)
+    return true
   }
 
   /** The cell on which the button was last pressed. */
@@ -154,10 +233,13 @@ export function useCellCursor(options: CursorOptions) {
     activePlace,
     selectedPlaces,
     hasWholeRows,
-    moveTo,
+    activeId: rows.activeId,
+    waitingMove,
+    lacksRow,
+    stopWaiting,
     moveToColumn,
+    moveBy,
     moveByKey,
-    rowAfter,
     selectAllColumns,
     selectAll,
     pointer,

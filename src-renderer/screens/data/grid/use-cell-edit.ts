@@ -20,8 +20,8 @@ import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { RowChanges } from '../rows/row-changes'
+import { useRowWrite } from '../rows/use-row-write'
 import { formOfValue, MAX_EDITED_BYTES, parseValue, type ValueFormat } from '../values/value-input'
-import { useCellWrite } from './use-cell-write'
 import type { PlacedColumn } from './use-column-layout'
 
 /** A cell that is being edited. */
@@ -55,7 +55,7 @@ export function useCellEdit(
 ) {
   const { t } = useI18n()
   const rowStore = useRowStore()
-  const writeCell = useCellWrite(changes)
+  const write = useRowWrite(changes)
   const cell = shallowRef<EditedCell>()
   const isChanged = computed(() => cell.value !== undefined && !isUnchanged(cell.value.input))
   const update = (change: Partial<EditedCell>) => void (cell.value &&= { ...cell.value, ...change })
@@ -70,7 +70,7 @@ export function useCellEdit(
     if (cell.value !== undefined) return
     const reason = whyReadOnly(pair) ?? (column.isKey ? t('data.grid.keyIsFixed') : undefined)
     if (reason !== undefined) return refuse(reason)
-    const { value, valueBytes, row } = changes.pending.applyTo(pair)
+    const { value, valueBytes, row } = pair
     const isShortened = row ? row.shortened.some((index) => index === column.source) : value.length < valueBytes
     const isTyped = typed !== undefined
     // The list may have cut the value in the middle of a character.
@@ -89,6 +89,7 @@ export function useCellEdit(
   /** Fills the editor, unless the user has closed it or typed another value meanwhile. */
   async function loadWholeValue(opened: EditedCell): Promise<void> {
     await runAction(t('data.grid.edit'), async () => {
+      await changes.settled()
       const whole = await rowStore.wholeValueOf(opened.pair)
       if (cell.value !== opened) return
       if (whole.value === undefined) return refuse(t('data.noSuchKey'))
@@ -133,7 +134,8 @@ export function useCellEdit(
         update(parsed)
         return false
       }
-      writeCell({ ...cell.value, ...parsed, columns: table()?.columns })
+      const { pair, column, definition, seen } = cell.value
+      write({ pair, seen, columns: definition && table()?.columns, cells: new Map([[column.source, parsed.value]]) })
     }
     close()
     return true

@@ -12,9 +12,9 @@ import { toApiError, useApiClient } from '#renderer/services/connection/api-clie
 import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
+import type { PendingRow } from '../pending-changes'
 import { conflictError, type RowChanges, type RowOverwrite } from '../rows/row-changes'
 import type { ListColumn } from './grid-columns'
-import type { PendingCell } from './pending-cells'
 import { isCopyOfGrid } from './use-cell-copy'
 import type { CellEdit } from './use-cell-edit'
 
@@ -104,7 +104,7 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, c
     const { columns } = target
     const definitions = table()?.columns
     const cells = block.map((texts) => cellsOf(columns, texts))
-    const marks: PendingCell[] = []
+    const marks: PendingRow[] = []
     const rows: Array<RowOverwrite & { readonly pair: PairView }> = []
     const needsForm = ({ row }: PairView) =>
       definitions === undefined ? row !== undefined : !hasOnlyReadableCells(row)
@@ -118,33 +118,27 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, c
         const values = cells[rows.length] ?? []
         const seen = rowStore.see(pair)
         rows.push({ pair, key: pair.key, encode: () => encode(pair, seen, values, texts[0]) })
-        for (const [place, column] of columns.slice(0, texts.length).entries()) {
-          const value = typeof column.source === 'number' ? values[column.source] : bytesOfPasted(texts[place] ?? '')
-          // A value that was typed while the rows were read is newer.
-          if (pairs !== target.listed && changes.pending.at(pair.key, column.source)) continue
-          const mark = { key: pair.key, column, value: value ?? null }
-          marks.push(mark)
-          changes.pending.add(mark)
-        }
+        const valueOf = ({ source }: ListColumn, place: number) =>
+          [source, typeof source === 'number' ? (values[source] ?? null) : bytesOfPasted(texts[place] ?? '')] as const
+        marks.push({ key: pair.key, cells: new Map(columns.slice(0, texts.length).map(valueOf)) })
       }
       return true
     }
 
     if (!bind(target.listed)) return
     const isBound = target.more?.().then(bind) ?? true
-    void changes.enqueue(async (changed, undoIt) => {
+    void changes.enqueue([...marks], async (queued) => {
       try {
         const fits = (await isBound) && (rows.length === block.length || refuse(title, t('data.grid.doesNotFit')))
         if (!fits) return []
+        queued.pending.rows = marks
         if ((await isExpiryUnknown(rows.map(({ pair }) => pair))) && !(await askAboutExpiry(title))) return []
-        const changedRows = await changes.overwrite(changed, undoIt, rows)
+        const changedRows = await changes.overwrite(queued, rows)
         if (changedRows.length === rows.length) reportRowLosses(definitions ?? [], cells)
         return changedRows
       } catch (thrown) {
-        changed.notify({ kind: 'error', title, error: toApiError(thrown) })
+        queued.fail({ title, error: toApiError(thrown), retry: () => write(title, target, block) })
         return []
-      } finally {
-        for (const mark of marks) changes.pending.settle(mark)
       }
     })
   }

@@ -115,7 +115,7 @@ defineExpose({ add })
       }}</ActionButton>
       <ActionButton quiet @click="add()"><Plus :size="15" aria-hidden="true" />{{ t('data.where.add') }}</ActionButton>
       <ActionButton quiet @click="clear">{{ t('data.where.clear') }}</ActionButton>
-      <slot />
+      <slot :is-edited />
     </div>
   </div>
 </template>

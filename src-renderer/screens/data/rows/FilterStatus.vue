@@ -13,6 +13,8 @@ const { scan, lacksRegions } = defineProps<{
   scan: FilterScan
   /** Whether the list has only some regions of the table. */
   lacksRegions: boolean
+  /** Whether the user has changed the conditions since, so that the numbers do not belong to them. */
+  isEdited: boolean
 }>()
 
 const { t, locale } = useI18n()
@@ -45,8 +47,9 @@ const sentence = computed(() =>
 
 <template>
   <div class="filter-status row gap-2 at-end">
+    <p v-if="isEdited" role="status">{{ t('data.where.notApplied') }}</p>
     <!-- A screen reader would read each number of a running scan. -->
-    <p role="status" :aria-busy="state === 'running'" class="numbers" :class="{ quiet: state === 'done' }">
+    <p v-else role="status" :aria-busy="state === 'running'" class="numbers" :class="{ quiet: state === 'done' }">
       {{ sentence }} <span v-if="gaps.length > 0" class="alarm">{{ gaps.join(' ') }}</span>
     </p>
     <ActionButton v-if="scan.hasMore.value" class="rigid" @click="state === 'running' ? scan.stop() : scan.resume()">{{

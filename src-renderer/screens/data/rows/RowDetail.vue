@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { Eye, Pencil, Trash2, X } from '@lucide/vue'
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { RouterLink, useRouter } from 'vue-router'
+import { RouterLink } from 'vue-router'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useStepRequests } from '#renderer/parts/requests/step-request'
 import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
-import { hasOnlyReadableCells, rawKey, useRowStore, type ShownRow } from '#renderer/parts/tables/row-store'
+import { rawKey, useRowStore, type ShownRow } from '#renderer/parts/tables/row-store'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { runAction } from '#renderer/services/commands/run-command'
@@ -14,15 +14,14 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import ClusterIcon from '#renderer/ui/ClusterIcon.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
-import { mayDiscardVisible } from '#renderer/ui/fields/unsaved-input'
 import { formatDateTime } from '#renderer/ui/format'
 import IconButton from '#renderer/ui/IconButton.vue'
 import { saveFile } from '#renderer/ui/save-file'
 import ColumnValues from '../ColumnValues.vue'
 import { safeFileName } from '../file-name'
+import { usePendingChanges } from '../pending-changes'
+import { useOpenOnLive } from '../use-open-on-live'
 import ValueView from '../values/ValueView.vue'
-import type { RowChange } from './row-changes'
-import RowForm from './RowForm.vue'
 import RowLocation from './RowLocation.vue'
 import VersionList from './VersionList.vue'
 
@@ -31,14 +30,12 @@ defineProps<{
   regions: TableRegions
   regionId: number | undefined
   canWrite: boolean
-  /** The index of the column whose field gets the focus when the form opens. */
-  focusedColumn: number | undefined
 }>()
-const isEditing = defineModel<boolean>('editing', { required: true })
-const emit = defineEmits<{ edited: [change: RowChange]; remove: []; close: [] }>()
+const emit = defineEmits<{ edit: []; remove: []; close: [] }>()
 
 const { t, locale } = useI18n()
-const router = useRouter()
+const prepareLive = useOpenOnLive()
+const pending = usePendingChanges()
 const session = useSessionStore()
 const rowStore = useRowStore()
 const rowsStore = useRowsStore()
@@ -51,22 +48,6 @@ const keyLabel = computed(() => {
   const [first, second] = table.value?.columns.filter(({ keyPosition }) => keyPosition !== undefined) ?? []
   return first === undefined || second !== undefined ? '' : `${first.name} = `
 })
-/** The columns for the edit form. A row with unreadable parts has none and is edited as bytes, or those parts would be lost. */
-const editedColumns = computed(() =>
-  hasOnlyReadableCells(rowStore.selectedRow?.row) ? table.value?.columns : undefined,
-)
-/** The row as it was when editing began. The form keeps it even if other clients change or delete the row. */
-const editedRow = shallowRef<Pick<InstanceType<typeof RowForm>['$props'], 'row' | 'columns'>>()
-watch(
-  isEditing,
-  (isEditingNow) =>
-    (editedRow.value =
-      isEditingNow && rowStore.selectedRow ? { row: rowStore.selectedRow, columns: editedColumns.value } : undefined),
-  { immediate: true },
-)
-async function toggleForm(): Promise<void> {
-  if (!isEditing.value || (await mayDiscardVisible())) isEditing.value = !isEditing.value
-}
 const valueDisplay = ref<'columns' | 'bytes'>('columns')
 const valueDisplayOptions = computed(() =>
   (['columns', 'bytes'] as const).map((value) => ({ value, label: t(`data.column.${value}`) })),
@@ -83,9 +64,10 @@ async function saveValueToFile(): Promise<void> {
 async function watchRequest(title: string, run: (row: ShownRow) => Promise<string | undefined>): Promise<void> {
   const row = rowStore.selectedRow
   if (row === undefined) return
+  const openOnLive = prepareLive()
   await runAction(title, async () => {
     const trace = await run(row)
-    if (trace !== undefined) await router.push({ name: 'live', query: { trace } })
+    if (trace !== undefined) await openOnLive(trace)
   })
 }
 
@@ -108,7 +90,7 @@ async function startSteppedRewrite({ key }: ShownRow): Promise<string | undefine
         {{ keyLabel }}{{ keyName(rowStore.selectedRow.key) }}
       </h2>
       <template v-if="canWrite && rowStore.selectedRow.value">
-        <IconButton :label="t('data.edit')" :icon="Pencil" :size="15" :aria-pressed="isEditing" @click="toggleForm" />
+        <IconButton :label="t('data.edit')" :icon="Pencil" :size="15" @click="emit('edit')" />
         <IconButton :label="t('data.delete', 1)" :icon="Trash2" :size="15" @click="emit('remove')" />
       </template>
       <IconButton :label="t('action.close')" :icon="X" :size="16" @click="emit('close')" />
@@ -118,17 +100,7 @@ async function startSteppedRewrite({ key }: ShownRow): Promise<string | undefine
       :error="rowStore.error"
       :retry="() => rowStore.selectedRow && rowStore.show(rowStore.selectedRow.key.bytes)"
     />
-    <RowForm
-      v-if="editedRow"
-      v-bind="editedRow"
-      :focused-column
-      :table-id="rowStore.selectedRow.key.tableId"
-      :is-transactional="isTransactionalKeyView(rowStore.selectedRow.key)"
-      @edited="emit('edited', $event)"
-      @saved="isEditing = false"
-      @cancel="isEditing = false"
-    />
-    <template v-else-if="rowStore.selectedRow.value">
+    <template v-if="rowStore.selectedRow.value">
       <SegmentedControl
         v-if="table"
         v-model="valueDisplay"
@@ -169,6 +141,7 @@ async function startSteppedRewrite({ key }: ShownRow): Promise<string | undefine
         >
       </div>
     </template>
+    <p v-else-if="pending.isSaving(rowStore.selectedRow.key)" class="quiet">{{ t('data.grid.saving') }}</p>
     <p v-else-if="!rowStore.isLoading && !rowStore.error" class="quiet">
       {{ t(isTransactionalKeyView(rowStore.selectedRow.key) ? 'data.notCommitted' : 'data.noSuchKey') }}
     </p>

@@ -1,9 +1,10 @@
 <script setup lang="ts">
 import { clamp, useElementSize, useMediaQuery } from '@vueuse/core'
-import { computed, nextTick, ref, useId, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, onActivated, ref, useId, useTemplateRef, watch } from 'vue'
 import { bytesToHex } from '#base/bytes/hex'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
-import { useRowsStore, type RegionRows } from '#renderer/parts/tables/rows-store'
+import { isRead, type RegionRows } from '#renderer/parts/tables/region-rows'
+import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { belongsToInputMethod } from '#renderer/services/commands/key-binding'
@@ -13,13 +14,11 @@ import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { useVirtualRows } from '#renderer/ui/grid/virtual-rows'
-import { pauseWhenHidden } from '#renderer/ui/in-view'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import CellEditor from '../grid/CellEditor.vue'
 import ColumnHeadings from '../grid/ColumnHeadings.vue'
 import { useListColumns } from '../grid/grid-columns'
 import KeyCatcher from '../grid/KeyCatcher.vue'
-import type { PendingCells } from '../grid/pending-cells'
 import RowCells from '../grid/RowCells.vue'
 import { useCellCopy } from '../grid/use-cell-copy'
 import { useCellCursor } from '../grid/use-cell-cursor'
@@ -27,22 +26,27 @@ import type { CellEdit } from '../grid/use-cell-edit'
 import { parseCellBlock, type CellFill } from '../grid/use-cell-fill'
 import { useColumnLayout } from '../grid/use-column-layout'
 import { useColumnView } from '../grid/use-column-view'
+import { useStrayKeys } from '../grid/use-stray-keys'
+import { usePendingChanges } from '../pending-changes'
 import { useRegionMessages } from '../use-region-messages'
 import type { MarkedRows } from './marked-rows'
 import { toListLines } from './row-lines'
+import { useListGaps, useReadAhead } from './use-read-ahead'
 import type { RowSelection } from './use-row-selection'
 
 /** The grid of rows, grouped by region. It draws only the cells in view, and scrolling loads more rows. */
-const { regions, table, tableName, selection, edit, fill, pending, isFiltered, wholeKeys } = defineProps<{
+const { regions, table, tableId, tableName, selection, edit, fill, canWrite, isFiltered, wholeKeys } = defineProps<{
   regions: TableRegions
   /** The table whose columns are shown, or undefined to show keys and values. */
   table?: RowTable | undefined
+  /** Undefined for the list of all keys. */
+  tableId: number | undefined
   /** The name under which the widths of the columns are kept. */
   tableName: string
   selection: RowSelection
   edit: CellEdit
   fill: CellFill
-  pending: PendingCells
+  canWrite: boolean
   isFiltered: boolean
   /** The columns whose headings offer a filter. */
   filterColumns: readonly string[]
@@ -57,12 +61,15 @@ const { t } = useClusterI18n()
 const activeId = useId()
 const gridId = useId()
 const rowsStore = useRowsStore()
+const pending = usePendingChanges()
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const catcher = useTemplateRef<InstanceType<typeof KeyCatcher>>('catcher')
 /** Whether a region needs its line although it has no listed row. A filter by value reads on by itself, and has a status. */
-const hasGap = ({ regionId, next, error }: RegionRows) =>
-  next !== undefined && (rowsStore.filter === undefined || error !== undefined || !rowsStore.canRead(regionId))
-const lines = computed(() => toListLines(rowsStore.regions, (region) => isFiltered && !hasGap(region)))
+const hasGap = (region: RegionRows) =>
+  !isRead(region) &&
+  (rowsStore.filter === undefined || region.error !== undefined || !rowsStore.canRead(region.regionId))
+const lines = computed(() => toListLines(pending.regions, (region) => isFiltered && !hasGap(region)))
+const gaps = useListGaps()
 const marked = computed(() => selection.marked.value)
 const headingsPx = computed(() => (table === undefined ? 28 : 44))
 /** The width of the list without its scroll bar. */
@@ -95,11 +102,13 @@ const drawnLines = computed(() =>
 const lastPlace = () => columns.value.findLastIndex(({ source }) => source !== 'size')
 const { highlightedRows, activeIndex, activePlace, selectedPlaces, pointer, ...cursor } = useCellCursor({
   lines: () => lines.value,
+  gaps: () => gaps.value,
   marked: () => marked.value,
   lastPlace,
   pageSize,
   select: (rows) => emit('select', rows),
   onDragEnd: (rows) => selection.select(rows),
+  onMove: (index) => reveal(index),
   onOpen: () => emit('open'),
   onDoubleClick: (index, place) => void editCell(index, place),
 })
@@ -115,26 +124,37 @@ watch(widthPx, (now, before) => now < before && marked.value.size === 1 && revea
 
 const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionMessages(() => regions)
 
-/** Only visible regions count. Those above the view are not read, because their rows would push it down. */
-const firstUnreadRegionIndex = computed(() => {
-  if (rowsStore.filter !== undefined) return undefined
-  for (const { line, start } of drawnLines.value) {
-    const isReadable = line.region.error === undefined && rowsStore.canRead(line.region.regionId)
-    if (line.kind === 'rest' && isReadable && start + HEIGHTS_PX.rest > offsetPx.value) return line.place
-  }
-  return undefined
+/** Whether the rows of a line's gap would push the cursor out of view. They are read only on request. */
+const isAboveCursor = (index: number) => isActiveRowDrawn.value && index < activeIndex.value
+useReadAhead({
+  lines: () => lines.value,
+  gaps: () => gaps.value,
+  cursor: () => ({ id: cursor.activeId.value, index: activeIndex.value }),
+  awaitedGap: () => cursor.waitingMove.value?.gap,
+  linesInView: () =>
+    drawnLines.value
+      .filter(({ index, start }) => start + HEIGHTS_PX.rest > offsetPx.value && !isAboveCursor(index))
+      .map(({ line }) => line),
 })
-pauseWhenHidden(
-  watch(
-    [firstUnreadRegionIndex, () => rowsStore.isLoading],
-    ([regionIndex, isLoading]) => {
-      if (regionIndex !== undefined && !isLoading) void rowsStore.readMore(regionIndex)
-    },
-    { immediate: true },
-  ),
-)
 
-const topPxOf = (index: number) => lines.value.slice(0, index).reduce((sum, { kind }) => sum + HEIGHTS_PX[kind], 0)
+const topPxOf = (index: number, all = lines.value) =>
+  all.slice(0, index).reduce((sum, { kind }) => sum + HEIGHTS_PX[kind], 0)
+// When lines appear or vanish above the cursor, it keeps its place on the screen.
+watch(
+  lines,
+  (now, before) => {
+    const [index, oldIndex] = [now, before].map((all) => all.findIndex(({ id }) => id === cursor.activeId.value))
+    if (index === undefined || oldIndex === undefined || index < 0 || oldIndex < 0 || scroller.value === null) return
+    const screenPx = topPxOf(oldIndex, before) - offsetPx.value
+    const topPx = topPxOf(index) - screenPx
+    const wasInView = screenPx >= 0 && screenPx < heightPx.value
+    const staysAtTop = offsetPx.value === 0 && topPxOf(index + 1) + headingsPx.value < heightPx.value
+    if (wasInView && !staysAtTop && topPx !== offsetPx.value) scroller.value.scrollTo({ top: topPx })
+  },
+  { flush: 'post' },
+)
+// The browser forgets the position of a hidden screen.
+onActivated(() => scroller.value?.scrollTo({ top: offsetPx.value, left: scrollLeftPx.value }))
 const headingIndexOf = (regionId: number | undefined) =>
   lines.value.findIndex((line) => line.kind === 'region' && line.region.regionId === regionId)
 
@@ -168,11 +188,17 @@ function reveal(index: number): void {
   revealActiveColumn()
 }
 
-/** Whether a save could not move down, because the next row was not read yet. More values would then land in the wrong row. */
-const isBeforeUnreadRow = ref(false)
+const stray = useStrayKeys(() => tableId ?? 'all')
+/** Whether a key that changes a cell has no row to change. */
+const isAstray = () => stray.isActive.value || cursor.lacksRow.value
+function endStraying(): void {
+  stray.end()
+  cursor.stopWaiting()
+}
+watch(cursor.activeId, stray.end)
+watch(stray.isActive, cursor.stopWaiting)
 
 async function editCell(index: number, place: number, typed?: string): Promise<void> {
-  if (isBeforeUnreadRow.value) return edit.refuse(t('data.grid.nextRowUnread'))
   const line = lines.value[index]
   const column = placedColumns.value[place]
   if (line?.kind !== 'row' || column === undefined) return
@@ -194,22 +220,15 @@ async function saveCell(step: number, arrow?: KeyboardEvent): Promise<void> {
   const place = (edit.cell.value?.column.place ?? 0) + step
   if (!edit.save()) return
   focus()
-  // The row has left the list, so it has no neighbours.
-  if (activeIndex.value < 0) return
-  const movesDown = arrow === undefined ? step === 0 || place > lastPlace() : arrow.key === 'ArrowDown'
-  const nextLine = lines.value.find(({ kind }, index) => index > activeIndex.value && kind !== 'region')
-  isBeforeUnreadRow.value = movesDown && nextLine?.kind === 'rest'
-  if (isBeforeUnreadRow.value) return
-  if (arrow !== undefined) return reveal(cursor.moveByKey(arrow) ?? -1)
-  if (step === 0) {
-    const indexBelow = cursor.rowAfter(1)
-    cursor.moveTo(indexBelow, activePlace.value)
-    return reveal(indexBelow)
-  }
+  if (arrow !== undefined) return void cursor.moveByKey(arrow)
+  if (step === 0) return void cursor.moveBy(1, activePlace.value)
   const firstPlace = columns.value.findIndex(({ isKey }) => !isKey)
-  const nextIndex = cursor.rowAfter(step)
-  if (place >= firstPlace && place <= lastPlace()) await editCell(activeIndex.value, place)
-  else if (nextIndex !== activeIndex.value) await editCell(nextIndex, step > 0 ? firstPlace : lastPlace())
+  if (place >= firstPlace && place <= lastPlace()) return editCell(activeIndex.value, place)
+  const index = activeIndex.value
+  const nextIndex = cursor.moveBy(step, activePlace.value)
+  if (nextIndex === index) return
+  cursor.moveToColumn(step > 0 ? firstPlace : lastPlace())
+  await editCell(nextIndex, activePlace.value)
 }
 
 function cancelEdit(): void {
@@ -234,7 +253,6 @@ const editedTopPx = computed<number>((lastPx = 0) => {
 })
 
 const copyCells = useCellCopy(() => wholeKeys)
-const shownRows = () => selection.rows.value.map(pending.applyTo)
 const selectedColumns = () => columns.value.slice(selectedPlaces.value.first, selectedPlaces.value.last + 1)
 provideCommands([
   {
@@ -245,7 +263,7 @@ provideCommands([
     },
     group: 'edit',
     unavailable: () => (selection.rows.value.length === 0 ? t('data.selectFirst') : undefined),
-    run: async () => void (await copyCells(shownRows(), selectedColumns())),
+    run: async () => void (await copyCells(selection.rows.value, selectedColumns())),
   },
 ])
 
@@ -258,7 +276,7 @@ async function deleteSelection(): Promise<void> {
 async function cut(): Promise<void> {
   const rows = selection.rows.value
   const cutColumns = selectedColumns()
-  if (rows.length > 0 && (await copyCells(shownRows(), cutColumns))) fill.clear(rows, cutColumns)
+  if (rows.length > 0 && (await copyCells(rows, cutColumns))) fill.clear(rows, cutColumns)
 }
 
 /** Pastes one value into every selected cell, or a block of values from the first selected cell on. */
@@ -291,11 +309,11 @@ function rowsFrom(firstId: string | undefined, count: number) {
 async function readRowsFrom(firstId: string | undefined, count: number) {
   const rangesNow = () => JSON.stringify(rowsStore.regions.map(({ range }) => range))
   const ranges = rangesNow()
-  for (let lastGapKey: Uint8Array | undefined; rangesNow() === ranges;) {
-    const { rows, gap } = rowsFrom(firstId, count)
-    if (rows.length === count || gap === undefined || gap.region.next === lastGapKey) return rows
-    lastGapKey = gap.region.next
-    await rowsStore.readMore(gap.place)
+  for (let lastGapHex: string | undefined; rangesNow() === ranges;) {
+    const { rows, gap: rest } = rowsFrom(firstId, count)
+    if (rows.length === count || rest === undefined || bytesToHex(rest.gap.start) === lastGapHex) return rows
+    lastGapHex = bytesToHex(rest.gap.start)
+    await rowsStore.readMore(rest.place, rest.gap.start)
   }
   return []
 }
@@ -309,23 +327,47 @@ function onPaste(event: ClipboardEvent): void {
   // A cell's editor takes a paste itself.
   if (edit.cell.value !== undefined) return
   event.preventDefault()
-  if (isBeforeUnreadRow.value) edit.refuse(t('data.grid.nextRowUnread'))
-  else paste(event.clipboardData?.getData('text/plain'))
+  const copied = event.clipboardData?.getData('text/plain')
+  if (isAstray()) stray.add(copied ?? '')
+  else paste(copied)
 }
 
-/** Whether a key types a character, also with AltGr or Option. Space and `?` remain shortcuts. */
+/** Whether a key types a character, also with AltGr or Option. */
 const isCharacter = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent) =>
-  /^[^ ?]$/u.test(key) && !metaKey && (onMac ? !ctrlKey : ctrlKey === altKey)
+  /^.$/u.test(key) && !metaKey && (onMac ? !ctrlKey : ctrlKey === altKey)
+
+/** Whether a character begins a value. Space opens the row, and `?` opens the help where nothing can be typed. */
+function beginsValue(key: string): boolean {
+  const [row] = selection.rows.value
+  const canEdit = row && edit.whyReadOnly(row) === undefined && !columns.value[activePlace.value]?.isKey
+  return activeIndex.value >= 0 && key !== ' ' && (key !== '?' || canEdit === true)
+}
+
+const typeText = (typed: string) =>
+  isAstray() ? stray.add(typed) : void editCell(activeIndex.value, activePlace.value, typed)
+
+/** Takes a key that would act on the wrong row, and returns whether it has. Moves count as long as nothing is typed. */
+function takeStrayKey(event: KeyboardEvent): boolean {
+  const { key } = event
+  if (!isAstray() || !canWrite) return false
+  const isShortcut = event.ctrlKey || event.metaKey
+  const changesRow = isShortcut ? /^[ex]$/.test(key) : /^(?:Enter|F2|Delete|Backspace)$/.test(key)
+  const isMove = /^(?:Arrow|Page|Home|End|Tab)/.test(key)
+  if (key === 'Escape' && (stray.isActive.value || cursor.waitingMove.value)) endStraying()
+  else if (isCharacter(event)) stray.add(key)
+  else if (changesRow || (stray.isActive.value && (isMove || (isShortcut && key === 'z')))) stray.addKey(key)
+  else return false
+  return true
+}
 
 function onKey(event: KeyboardEvent): void {
   if (belongsToInputMethod(event)) return
   const { key } = event
-  const reachedIndex = event.altKey ? undefined : cursor.moveByKey(event)
   const column = placedColumns.value[activePlace.value]
   const resizeStepPx = RESIZE_STEPS_PX[key]
-  isBeforeUnreadRow.value &&= reachedIndex === undefined
-  if (reachedIndex !== undefined) reveal(reachedIndex)
-  else if (isCharacter(event) && activeIndex.value >= 0) void editCell(activeIndex.value, activePlace.value, key)
+  if (takeStrayKey(event) || (!event.altKey && cursor.moveByKey(event))) return event.preventDefault()
+  if (key === 'Tab') return tabOut()
+  if (isCharacter(event) && beginsValue(key)) typeText(key)
   else if (event.altKey) {
     if (!event.shiftKey || resizeStepPx === undefined || column === undefined) return
     resize(column, column.widthPx + resizeStepPx)
@@ -335,10 +377,8 @@ function onKey(event: KeyboardEvent): void {
     else if (key === 'x') void cut()
     else return
   } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
-  else if (key === 'Delete' || key === 'Backspace') {
-    if (isBeforeUnreadRow.value) edit.refuse(t('data.grid.nextRowUnread'))
-    else void deleteSelection()
-  } else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
+  else if (key === 'Delete' || key === 'Backspace') void deleteSelection()
+  else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
   else if (key === ' ') emit('open')
   else return
   event.preventDefault()
@@ -367,6 +407,7 @@ defineExpose({
       :id="gridId"
       ref="scroller"
       class="row-list scroll relative grow-down"
+      :class="{ waiting: cursor.waitingMove.value || stray.isActive.value }"
       :style="{ '--view-width': `${widthPx}px` }"
       role="grid"
       tabindex="0"
@@ -376,7 +417,7 @@ defineExpose({
       aria-multiselectable="true"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @focus="passFocusToCatcher"
-      @mousedown="isBeforeUnreadRow = false"
+      @mousedown="endStraying"
       @keydown.self="onKey"
     >
       <ColumnHeadings
@@ -413,7 +454,6 @@ defineExpose({
             :selected="highlightedRows.has(line.id) ? selectedPlaces : undefined"
             :active-place="index === activeIndex ? activePlace : undefined"
             :active-id
-            :pending
             :saving-text="t('data.grid.saving')"
           />
           <span v-else-if="line.kind === 'region'" role="gridcell" class="heading small quiet">
@@ -431,9 +471,20 @@ defineExpose({
               <span class="keys" :title="errorMessageOf(t, line.region.error)">{{
                 whyNotRead(line.region, errorMessageOf(t, line.region.error))
               }}</span>
-              <ActionButton quiet @click.stop="rowsStore.readMore(line.place)">{{ t('action.retry') }}</ActionButton>
+              <ActionButton quiet @click.stop="rowsStore.readMore(line.place, line.gap.start)">{{
+                t('action.retry')
+              }}</ActionButton>
             </template>
-            <template v-else>{{ restText(line.region) }}</template>
+            <template v-else>
+              {{ restText(line.region) }}
+              <ActionButton
+                v-if="isAboveCursor(index) && !rowsStore.filter && rowsStore.canRead(line.region.regionId)"
+                quiet
+                tabindex="-1"
+                @click.stop="rowsStore.readMore(line.place, line.gap.start)"
+                >{{ t('data.grid.readMore') }}</ActionButton
+              >
+            </template>
           </span>
         </div>
       </div>
@@ -444,8 +495,8 @@ defineExpose({
       :aria-label="t('data.listLabel')"
       :aria-controls="gridId"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
-      @keydown="$event.key === 'Tab' && !$event.isComposing ? tabOut() : onKey($event)"
-      @typed="editCell(activeIndex, activePlace, $event)"
+      @keydown="onKey"
+      @typed="typeText"
     />
     <CellEditor
       v-if="edit.cell.value"
@@ -467,6 +518,7 @@ defineExpose({
 .row-list {
   margin-bottom: 2px;
   user-select: none;
+  overflow-anchor: none;
   contain: strict;
 }
 
@@ -479,6 +531,10 @@ defineExpose({
 .row-list:is(:focus, :has(+ :focus)) :deep(.cell[id]) {
   outline: 2px solid var(--color-accent);
   outline-offset: -2px;
+}
+
+.row-list.waiting:is(:focus, :has(+ :focus)) :deep(.cell[id]) {
+  outline-style: dashed;
 }
 
 .line {

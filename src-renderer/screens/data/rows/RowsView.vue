@@ -22,10 +22,10 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
-import UnsavedCells from '../grid/UnsavedCells.vue'
 import { useCellEdit } from '../grid/use-cell-edit'
 import { useCellFill } from '../grid/use-cell-fill'
 import { useRowFiles } from '../row-files/use-row-files'
+import UnsavedChanges from '../UnsavedChanges.vue'
 import FilterConditions from './FilterConditions.vue'
 import FilterStatus from './FilterStatus.vue'
 import type { MarkedRows } from './marked-rows'
@@ -166,7 +166,6 @@ const rowMenu = computed(() => [
 
 defineExpose({
   finishEdit: edit.save,
-  isEditingCell: () => edit.cell.value !== undefined,
   focus: () => rowList.value?.focus(),
   activeColumn: () => rowList.value?.activeColumn(),
   scrollToRegion: (regionId: number) => void rowList.value?.scrollToRegion(regionId),
@@ -226,6 +225,7 @@ defineExpose({
     <FilterConditions
       ref="conditions"
       :key="tableName"
+      v-slot="{ isEdited }"
       :where
       :columns="filterColumns"
       :error="list.whereError.value"
@@ -234,6 +234,7 @@ defineExpose({
       <FilterStatus
         v-if="rowsStore.filter"
         :scan="list.scan"
+        :is-edited
         :lacks-regions="
           regions.regionCount.value !== regions.segments.value.length || regions.detail.value?.lacksRegions === true
         "
@@ -256,7 +257,8 @@ defineExpose({
           :selection
           :edit
           :fill
-          :pending="changes.pending"
+          :table-id="node?.tableId"
+          :can-write
           :regions
           :table
           :is-filtered
@@ -273,7 +275,7 @@ defineExpose({
       :text="t('data.loading')"
     />
   </template>
-  <UnsavedCells :pending="changes.pending" :table-id="node?.tableId" @decided="rowList?.focus()" />
+  <UnsavedChanges :table-id="node?.tableId" @decided="rowList?.focus()" />
   <ConfirmDialog
     v-if="fill.expiryQuestion.value"
     :open="true"

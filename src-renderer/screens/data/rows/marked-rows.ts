@@ -50,5 +50,5 @@ export function useMarkedRows(
 
   const markAll = () => select(idsOf(lines()))
 
-  return { lastIndex, extendTo, toggle, markAll }
+  return { activeId, lastIndex, extendTo, toggle, markAll }
 }

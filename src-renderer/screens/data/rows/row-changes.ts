@@ -1,10 +1,9 @@
 import { computed, ref, shallowReactive, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#renderer/locales/text'
 import { keyName } from '#renderer/parts/tables/key-ranges'
-import { useRowStore } from '#renderer/parts/tables/row-store'
+import { useRowStore, type SeenValue } from '#renderer/parts/tables/row-store'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { notice, type Notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -12,8 +11,9 @@ import { formatCount } from '#renderer/ui/format'
 import { useInView } from '#renderer/ui/in-view'
 import { keyInSentence } from '#renderer/ui/values/key-parts'
 import type { KeyView } from '#tools/inspection/keys/key-view'
+import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { TableChoice } from '../data-route'
-import { usePendingCells } from '../grid/pending-cells'
+import { usePendingChanges, type ChangeFailure, type PendingChange, type PendingRow } from '../pending-changes'
 
 /** The number of requests that are sent concurrently. */
 const BATCH_SIZE = 8
@@ -32,10 +32,29 @@ export interface RowOverwrite {
   readonly encode: () => Promise<{ readonly before: Uint8Array; readonly value: Uint8Array }>
 }
 
+/** A change that the user can undo, even before it is saved. */
+interface UndoEntry {
+  readonly pending: PendingChange
+  /** The rows as the user saw them before. */
+  readonly before: readonly PendingRow[]
+  /** Resolves to the rows that were changed. */
+  readonly done: Promise<readonly RowChange[]>
+}
+
+/** The means with which the work of a queued change reports. */
+export interface QueuedChange {
+  readonly table: ChangedTable
+  readonly pending: PendingChange
+  /** Keeps the change on the screen as unsaved. */
+  readonly fail: (failure: ChangeFailure) => void
+  readonly undoIt: () => void
+}
+
 /** The changes of one table, or of the list of all keys. */
-export interface ChangedTable {
-  /** The changes that can be undone, the latest last. Those that are still queued are among them. */
-  readonly undoStack: Array<Promise<readonly RowChange[]>>
+interface ChangedTable {
+  readonly id: TableChoice | undefined
+  /** The changes, the latest last. Queued and failed ones are among them, so an undo never depends on an answer. */
+  readonly undoStack: UndoEntry[]
   /** Runs a task after all earlier ones. It resolves to undefined if another cluster, which may have the same keys, is open by then. */
   readonly run: <Result>(task: () => Promise<Result>) => Promise<Result | undefined>
   readonly isShown: () => boolean
@@ -47,6 +66,9 @@ export type RowChanges = ReturnType<typeof useRowChanges>
 
 /** The errors after which an undo is not tried again: the store has removed the old value, or the table is gone. */
 const FINAL_ERRORS: ReadonlySet<string> = new Set(['CLIENT_NOT_FOUND', 'CLIENT_NO_REGION'])
+
+/** The errors of a paste or a deletion that trying again would only repeat. */
+const REFUSALS: ReadonlySet<string> = new Set(['INVALID_ARGUMENT', 'CLIENT_CONFLICT'])
 
 /** Returns the error for a row that has changed since it was listed. Other rows of the same change may have been written. */
 export const conflictError = (key: KeyView): SandboxError =>
@@ -62,17 +84,17 @@ const NOTICE_NAMES = {
 /**
  * Queues the changes of rows, and undoes them, the latest first. Each table has its own queue and its own undo. Notices
  * report the results.
- * @param prepareSelection is called when the user asks for an undo. Its result receives the restored rows.
+ * @param select receives the rows that an undo will restore, at the moment at which the user asks for it
  */
 export function useRowChanges(
   openTable: () => { readonly id: TableChoice | undefined; readonly name: string },
-  prepareSelection: () => (keys: readonly KeyView[]) => void,
+  select: (keys: readonly KeyView[]) => void,
 ) {
   const { t, locale } = useI18n()
   const rowStore = useRowStore()
   const session = useSessionStore()
   const isInView = useInView()
-  const pending = usePendingCells()
+  const pending = usePendingChanges()
   const tables = shallowReactive(new Map<TableChoice | undefined, ChangedTable>())
   watch(
     () => session.generation,
@@ -86,6 +108,7 @@ export function useRowChanges(
     let queue: Promise<unknown> = Promise.resolve()
     const isShown = () => isInView.value && openTable().id === id
     const table = tables.get(id) ?? {
+      id,
       undoStack: shallowReactive([]),
       run(task) {
         const result = queue.then(() => (session.generation === generation ? task() : undefined))
@@ -106,24 +129,30 @@ export function useRowChanges(
     return table
   }
 
-  /** Removes a change from the undo, and returns whether it was there. */
-  function take({ undoStack }: ChangedTable, change: Promise<readonly RowChange[]>): boolean {
-    return undoStack.includes(change) && undoStack.splice(undoStack.indexOf(change), 1).length > 0
+  function fail(table: ChangedTable, change: PendingChange, failure: ChangeFailure): void {
+    change.failure = failure
+    if (!table.isShown())
+      table.notify({ kind: 'reason', isProblem: true, title: failure.title, text: t('data.grid.notSaved') })
   }
 
   /**
-   * Queues a change of the open table.
-   * @param work returns the rows that it has changed. It receives a function that undoes them.
+   * Shows a change of the open table at once, and queues its work.
+   * @param work returns the rows that it has changed
    */
-  async function enqueue(work: (table: ChangedTable, undoIt: () => void) => Promise<readonly RowChange[]>) {
+  async function enqueue(rows: readonly PendingRow[], work: (queued: QueuedChange) => Promise<readonly RowChange[]>) {
     const table = changesOfOpenTable()
-    const change: Promise<readonly RowChange[]> = table
-      .run(() => work(table, () => void undo(table, change)))
-      .then((rows) => rows ?? [])
-    table.undoStack.push(change)
-    if ((await change).length === 0) take(table, change)
-    else changeCount.value += 1
-    return change
+    const before = rows.map(({ key }) => ({ key, whole: pending.rowAt(key) ?? null }))
+    const change = pending.add(table.id, rows)
+    const queued: QueuedChange = {
+      table,
+      pending: change,
+      fail: (failure) => fail(table, change, failure),
+      undoIt: () => void undo(table, entry),
+    }
+    const done = table.run(() => work(queued).finally(() => pending.settle(change))).then((changed) => changed ?? [])
+    const entry = { pending: change, before, done }
+    table.undoStack.push(entry)
+    if ((await done).length > 0) changeCount.value += 1
   }
 
   /** Returns the title of a notice, which names a single row and counts several. */
@@ -159,13 +188,16 @@ export function useRowChanges(
     return 'ended'
   }
 
-  /** Changes rows, stops at the first error, and returns the changed ones. */
+  /**
+   * Changes rows, stops at the first error, and returns the changed ones.
+   * @param retry queues the change of the remaining rows again
+   */
   async function changeRows(
-    table: ChangedTable,
-    undoIt: () => void,
+    { table, undoIt, ...queued }: QueuedChange,
     kind: keyof typeof NOTICE_NAMES,
     keys: readonly KeyView[],
     changeRow: (key: KeyView) => Promise<Omit<RowChange, 'key'>>,
+    retry: (remainingKeys: ReadonlySet<KeyView>, remainingRows: readonly PendingRow[]) => void,
   ): Promise<readonly RowChange[]> {
     const names = NOTICE_NAMES[kind]
     const changedRows: RowChange[] = []
@@ -181,7 +213,19 @@ export function useRowChanges(
       }
     }
     if ((await runInBatches(keys, changeOne, () => error === undefined)) === 'closed') return []
-    if (error !== undefined && changedRows.length === 0) {
+    if (error !== undefined && !REFUSALS.has(error.code)) {
+      const remainingKeys = new Set(keys)
+      for (const { key } of changedRows) remainingKeys.delete(key)
+      const rows = queued.pending.rows.filter(({ key }) => remainingKeys.has(key))
+      // Rows that were not deleted return to the list.
+      queued.pending.rows = kind === 'deleted' ? [] : rows
+      queued.fail({
+        title: noticeTitle(names.failed, [...remainingKeys]),
+        error,
+        retry: () => retry(remainingKeys, rows),
+      })
+      if (changedRows.length === 0) return []
+    } else if (error !== undefined && changedRows.length === 0) {
       const countAtError = changeCount.value
       const isOutdated = () => changeCount.value > countAtError
       table.notify({ kind: 'error', title: noticeTitle(names.failed, keys), error, isOutdated })
@@ -194,48 +238,57 @@ export function useRowChanges(
   }
 
   /** Gives rows new values, and returns the changed ones. Call it in the work of {@link enqueue}. */
-  function overwrite(table: ChangedTable, undoIt: () => void, rows: readonly RowOverwrite[]) {
+  function overwrite(queued: QueuedChange, rows: readonly RowOverwrite[]): Promise<readonly RowChange[]> {
     // All rows are encoded before the first write, so that an invalid value changes nothing.
     const writes = new Map<KeyView, Awaited<ReturnType<RowOverwrite['encode']>>>()
     const encodeOne = async ({ key, encode }: RowOverwrite) => void writes.set(key, await encode())
     let encoding: Promise<unknown> | undefined
     const keys = rows.map(({ key }) => key)
-    return changeRows(table, undoIt, 'changed', keys, async (key) => {
+    const changeOne = async (key: KeyView) => {
       const outcome = await (encoding ??= runInBatches(rows, encodeOne, () => true))
       const write = outcome === 'closed' ? undefined : writes.get(key)
       if (write === undefined || !(await rowStore.replace(key.bytes, write.before, write.value)))
         throw conflictError(key)
       return { putBack: () => rowStore.revert(key.bytes, write.value, write.before) }
+    }
+    return changeRows(queued, 'changed', keys, changeOne, (remainingKeys, remainingRows) => {
+      const remaining = rows.filter(({ key }) => remainingKeys.has(key))
+      void enqueue(remainingRows, (again) => overwrite(again, remaining))
     })
   }
 
-  /** The keys that are being deleted, in hex. Deleting a row twice would hide its value from the undo. */
-  const deletedKeys = new Set<string>()
-
-  /** Deletes rows, and returns those that remain, or undefined if one is already being deleted or the cluster has closed. */
-  async function remove(keys: readonly KeyView[]): Promise<readonly KeyView[] | undefined> {
-    const { generation } = session
-    const hexKeys = keys.map(({ bytes }) => bytesToHex(bytes))
-    if (hexKeys.some((hex) => deletedKeys.has(hex))) return undefined
-    for (const hex of hexKeys) deletedKeys.add(hex)
-    const removeOne = ({ bytes }: KeyView) => rowStore.remove(bytes)
-    const removed = await enqueue((table, undoIt) => changeRows(table, undoIt, 'deleted', keys, removeOne))
-    for (const hex of hexKeys) deletedKeys.delete(hex)
-    const removedKeys = new Set(removed.map(({ key }) => key))
-    return session.generation === generation ? keys.filter((key) => !removedKeys.has(key)) : undefined
+  /** Takes rows from the list at once, and resolves when their deletion has ended. */
+  function remove(rows: readonly PairView[]): Promise<void> {
+    const seen = new Map(rows.map((row) => [row.key, rowStore.see(row)]))
+    const keys = [...seen.keys()]
+    const removeOne = (key: KeyView) => rowStore.remove(key.bytes, seen.get(key) as SeenValue)
+    const retry = (remainingKeys: ReadonlySet<KeyView>) => void remove(rows.filter(({ key }) => remainingKeys.has(key)))
+    const deletions = keys.map((key) => ({ key, whole: null }))
+    return enqueue(deletions, (queued) => changeRows(queued, 'deleted', keys, removeOne, retry))
   }
 
-  /** Queues the undo of a change. If that change then fails, it undoes nothing. */
-  async function undo(table: ChangedTable, change = table.undoStack.at(-1)): Promise<void> {
-    if (change === undefined || !take(table, change)) return
-    const position = table.undoStack.length
-    const select = prepareSelection()
-    select((await table.run(async () => restore(table, await change, position))) ?? [])
+  const latestChange = (table: ChangedTable | undefined) =>
+    table?.undoStack.findLast((entry) => !entry.pending.isDiscarded)
+
+  /** Shows the rows as they were before a change, and queues its undo. The part of it that has failed is discarded. */
+  async function undo(table: ChangedTable, entry = latestChange(table)): Promise<void> {
+    if (entry === undefined || !table.undoStack.includes(entry)) return
+    table.undoStack.splice(table.undoStack.indexOf(entry), 1)
+    if (table.isShown()) select(entry.before.flatMap(({ key, whole }) => (whole ? key : [])))
+    await queueUndo(table, entry.before, () => {
+      pending.discard(entry.pending)
+      return entry.done
+    })
   }
 
-  /** Restores the rows of a change, and returns them. After an error, the remaining ones return to this position of the undo. */
-  async function restore(table: ChangedTable, change: readonly RowChange[], position: number) {
-    if (change.length === 0) return []
+  function queueUndo(table: ChangedTable, rows: readonly PendingRow[], changed: () => Promise<readonly RowChange[]>) {
+    const change = pending.add(table.id, rows)
+    return table.run(async () => restore(table, await changed(), change).finally(() => pending.settle(change)))
+  }
+
+  /** Restores the rows of a change. After an error, the undo of the remaining ones stays on the screen as unsaved. */
+  async function restore(table: ChangedTable, change: readonly RowChange[], pendingUndo: PendingChange): Promise<void> {
+    if (change.length === 0) return
     const restoredKeys: KeyView[] = []
     const lostKeys: KeyView[] = []
     const reasons = new Set<string>()
@@ -259,7 +312,7 @@ export function useRowChanges(
         else if (remainingRows.delete(row)) lostKeys.push(row.key)
       }
     }
-    if ((await runInBatches(change, restoreOne, () => !canRetry)) === 'closed') return []
+    if ((await runInBatches(change, restoreOne, () => !canRetry)) === 'closed') return
     const rowsToRetry = [...remainingRows]
     const failed = [...lostKeys, ...rowsToRetry.map(({ key }) => key)]
     const isAddition = change.some((row) => row.isAddition)
@@ -267,10 +320,13 @@ export function useRowChanges(
       failed.length > 0
         ? noticeTitle(isAddition ? 'notDeleted' : 'notRestored', failed)
         : noticeTitle(isAddition ? 'deleted' : 'restored', restoredKeys)
-    if (rowsToRetry.length > 0) {
-      const retry = Promise.resolve(rowsToRetry)
-      table.undoStack.splice(position, 0, retry)
-      table.notify({ kind: 'undo', title, error, undo: () => void undo(table, retry) })
+    if (error !== undefined && rowsToRetry.length > 0) {
+      pendingUndo.rows = []
+      fail(table, pendingUndo, {
+        title,
+        error,
+        retry: () => void queueUndo(table, [], () => Promise.resolve(rowsToRetry)),
+      })
     } else if (error === undefined) {
       const why = reasons.size > 1 ? 'both' : [...reasons][0]
       table.notify({
@@ -280,19 +336,15 @@ export function useRowChanges(
         text: why === undefined ? (expiryNote(change) ?? '') : t(`data.restore.${why}`, failed.length),
       })
     } else table.notify({ kind: 'error', title, error })
-    return isAddition ? [] : restoredKeys
   }
 
   return {
-    pending,
     enqueue,
     overwrite,
     remove,
     /** Resolves when the changes that are queued for the open table have ended. */
     settled: () => changesOfOpenTable().run(() => Promise.resolve()),
-    /** Records a change that a form has written. */
-    addUndo: (change: RowChange) => void enqueue(() => Promise.resolve([change])),
     undo: () => undo(changesOfOpenTable()),
-    canUndo: computed(() => (tables.get(openTable().id)?.undoStack.length ?? 0) > 0),
+    canUndo: computed(() => latestChange(tables.get(openTable().id)) !== undefined),
   }
 }

@@ -1,23 +1,37 @@
 import { bytesToHex } from '#base/bytes/hex'
-import type { RegionRows } from '#renderer/parts/tables/rows-store'
+import { countBefore, isRead, type KeySpan, type RegionRows } from '#renderer/parts/tables/region-rows'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 
-/** A line of the list. `rest` shows that a region has rows that are not read yet. */
+/** A line of the list. `rest` stands for keys that are not read yet, in the region with the index `place`. */
 export type ListLine =
   | { readonly kind: 'region'; readonly id: string; readonly region: RegionRows }
   | { readonly kind: 'row'; readonly id: string; readonly region: RegionRows; readonly row: PairView }
-  | { readonly kind: 'rest'; readonly id: string; readonly region: RegionRows; readonly place: number }
+  | {
+      readonly kind: 'rest'
+      readonly id: string
+      readonly region: RegionRows
+      readonly place: number
+      readonly gap: KeySpan
+    }
 
 /** Flattens regions and their rows into the lines of the list. A region without rows is left out if it `canBeHidden`. */
 export function toListLines(regions: readonly RegionRows[], canBeHidden: (region: RegionRows) => boolean): ListLine[] {
   const lines: ListLine[] = []
   for (const [place, region] of regions.entries()) {
-    const isRead = region.next === undefined
     if (region.rows.length === 0 && canBeHidden(region)) continue
     const id = `${region.regionId}-${place}`
     lines.push({ kind: 'region', id, region })
-    for (const row of region.rows) lines.push({ kind: 'row', id: bytesToHex(row.key.bytes), region, row })
-    if (!isRead) lines.push({ kind: 'rest', id: `${id}-rest`, region, place })
+    let shownRows = 0
+    const showRowsBefore = (key: Uint8Array | undefined) => {
+      const rows = region.rows.slice(shownRows, countBefore(region.rows, key))
+      for (const row of rows) lines.push({ kind: 'row', id: bytesToHex(row.key.bytes), region, row })
+      shownRows += rows.length
+    }
+    for (const [number, gap] of region.gaps.entries()) {
+      showRowsBefore(gap.start)
+      lines.push({ kind: 'rest', id: `${id}-rest-${number}`, region, place, gap })
+    }
+    showRowsBefore(undefined)
   }
   return lines
 }
@@ -41,8 +55,9 @@ export function countRows(
 ): RowCount | undefined {
   let count = 0
   let isExact = true
-  for (const { regionId, rows, next, check } of regions) {
-    const isWhole = next === undefined && check?.doubtfulRegionIds?.includes(regionId) !== true
+  for (const region of regions) {
+    const { regionId, rows, check } = region
+    const isWhole = isRead(region) && check?.doubtfulRegionIds?.includes(regionId) !== true
     const exactCount = isWhole ? rows.length : exactCounts?.get(regionId)
     const estimate = exactCount ?? estimateOf(regionId)
     if (estimate === undefined) return undefined

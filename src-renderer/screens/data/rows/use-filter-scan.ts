@@ -1,5 +1,6 @@
 import { computed, ref, watch, type ComputedRef } from 'vue'
-import { useRowsStore, type RegionRows } from '#renderer/parts/tables/rows-store'
+import { isRead, type RegionRows } from '#renderer/parts/tables/region-rows'
+import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useInView } from '#renderer/ui/in-view'
 import { MAX_UNASKED_ROWS, REMOTE_ROWS_PER_REQUEST } from '#tools/inspection/filter/common/conditions'
@@ -44,7 +45,7 @@ export function useFilterScan(): FilterScan {
   const matches = sumOf(({ rows }) => rows.length)
   const rowsRead = sumOf((region) => region.rowsRead)
   const isReadable = ({ regionId, error }: RegionRows) => error === undefined && rowsStore.canRead(regionId)
-  const nextIndex = computed(() => regions.value.findIndex((region) => region.next !== undefined && isReadable(region)))
+  const nextIndex = computed(() => regions.value.findIndex((region) => !isRead(region) && isReadable(region)))
   const hasMore = computed(() => nextIndex.value >= 0)
   const needsConsent = computed(
     () => session.remote !== undefined && session.capabilities.live && !allowsManyRows.value,
@@ -66,9 +67,9 @@ export function useFilterScan(): FilterScan {
     rowsRead,
     undecidedRows: sumOf((region) => region.undecidedRows),
     hasMore,
-    unreadRegions: sumOf((region) => Number(region.next !== undefined && !isReadable(region))),
+    unreadRegions: sumOf((region) => Number(!isRead(region) && !isReadable(region))),
     pause,
-    mayReadAll: computed(() => !needsConsent.value || regions.value.every(({ next }) => next === undefined)),
+    mayReadAll: computed(() => !needsConsent.value || regions.value.every(isRead)),
     stop: () => void (isStopped.value = true),
     resume() {
       allowsManyRows.value ||= pause.value === 'manyRows'

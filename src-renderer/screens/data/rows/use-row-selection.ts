@@ -2,18 +2,18 @@ import { computed, shallowRef, watch, type ComputedRef } from 'vue'
 import { bytesToHex } from '#base/bytes/hex'
 import { rangeContains } from '#database/model/key-range'
 import { useRowStore } from '#renderer/parts/tables/row-store'
-import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { mayDiscardVisible } from '#renderer/ui/fields/unsaved-input'
 import { useInView } from '#renderer/ui/in-view'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { useDataRoute } from '../data-route'
+import { usePendingChanges } from '../pending-changes'
 import type { MarkedRows } from './marked-rows'
 
 /** The selected rows of the Data screen. */
 export interface RowSelection {
   readonly marked: ComputedRef<MarkedRows>
-  /** The marked rows that belong to the list, in its order. A filter or another view can hide the open row. */
+  /** The marked rows that belong to the list, in its order and with their pending values. A filter or another view can hide the open row. */
   readonly rows: ComputedRef<readonly PairView[]>
   readonly isSeveral: ComputedRef<boolean>
   /** Changes the selection. It asks first if that would discard the input of a form. */
@@ -27,7 +27,7 @@ export interface RowSelection {
  * in the URL; several are not.
  */
 export function useRowSelection({ table, view, keyHex, updateQuery }: ReturnType<typeof useDataRoute>): RowSelection {
-  const rowsStore = useRowsStore()
+  const pending = usePendingChanges()
   const rowStore = useRowStore()
   const session = useSessionStore()
   const isInView = useInView()
@@ -40,11 +40,11 @@ export function useRowSelection({ table, view, keyHex, updateQuery }: ReturnType
   const rows = computed<readonly PairView[]>(() => {
     if (view.value !== 'rows' || marked.value.size === 0) return []
     const isMarked = ({ key }: Pick<PairView, 'key'>) => marked.value.has(bytesToHex(key.bytes))
-    const listedRows = rowsStore.regions.flatMap((region) => region.rows.filter(isMarked))
+    const listedRows = pending.regions.flatMap((region) => region.rows.filter(isMarked))
     const { selectedRow } = rowStore
     if (listedRows.length > 0 || selectedRow?.value === undefined || !isMarked(selectedRow)) return listedRows
     // A link can open a row further down than the list has read.
-    const isFurtherDown = rowsStore.regions.some(({ range }) => rangeContains(range, selectedRow.key.bytes))
+    const isFurtherDown = pending.regions.some(({ range }) => rangeContains(range, selectedRow.key.bytes))
     return isFurtherDown
       ? [
           {

@@ -1,6 +1,7 @@
 import { computed, watch, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
+import { isRead } from '#renderer/parts/tables/region-rows'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { useRegions } from '#renderer/parts/tables/use-regions'
 import { useApiClient } from '#renderer/services/connection/api-client'
@@ -9,6 +10,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
 import type { RowTable } from '#tools/inspection/keys/row-view'
+import { usePendingChanges } from '../pending-changes'
 import { countRows } from './row-lines'
 import type { useRowList } from './use-row-list'
 
@@ -30,7 +32,7 @@ export function useRowSummary(
 
   /** Asks the leaders for the exact row counts of all regions, unless the list has read them to their end. */
   async function countUnlisted(): Promise<ReadonlyMap<number, number> | undefined> {
-    if (rows.regions.every(({ next }) => next === undefined)) return undefined
+    if (rows.regions.every(isRead)) return undefined
     const segments = rows.regions.flatMap(({ regionId }) => line.segmentsById.get(regionId) ?? [])
     const bytes = segments.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)
     const replicas = segments.flatMap(({ regionId, leaderStoreId: storeId, startKey, endKey }) =>
@@ -44,7 +46,7 @@ export function useRowSummary(
     const counts = await client.keyspace.countRows.query({ replicas }).catch(() => undefined)
     // Rows that were listed earlier belong in the sum only if their number still holds.
     const isCurrent = rows.regions.every(
-      (region) => region.next !== undefined || counts?.get(region.regionId) === region.rows.length,
+      (region) => !isRead(region) || counts?.get(region.regionId) === region.rows.length,
     )
     return counts?.size === replicas.length && isCurrent ? counts : undefined
   }
@@ -62,7 +64,14 @@ export function useRowSummary(
   )
   /** Whether only some of the regions are listed, as in a large cluster. */
   const isPartialList = computed(() => !isFiltered.value && regions.regionCount.value !== regions.segments.value.length)
-  const isEmpty = computed(() => !isPartialList.value && rowCount.value?.isExact === true && rowCount.value.count === 0)
+  const pending = usePendingChanges()
+  /** Whether the user sees no row, and no unread one exists. Pending changes count. */
+  const isEmpty = computed(
+    () =>
+      !isPartialList.value &&
+      rowCount.value?.isExact === true &&
+      countRows(pending.regions, estimateOf, rows.counts)?.count === 0,
+  )
   const summaryText = computed(() => {
     const regionCount = regions.regionCount.value
     if (regionCount === undefined) return ''

@@ -1,11 +1,14 @@
 import type { RowColumn } from '#database/model/rows/row-columns'
-import { isUnchanged, type CellInput } from '#renderer/parts/tables/cell-input'
 import type { StoredValue } from '#renderer/parts/tables/row-store'
+import type { CellValues } from '../pending-changes'
 import { previewOfValue, previewOfCell, previewOfPair } from '../values/value-preview'
 
-/** The reason why a row was not written: another client has added, changed or deleted it since the user saw it. */
+/**
+ * The reason why a row was not written: another client has added, changed or deleted it since the user saw it, or
+ * the user has typed over a value that was still `unread`.
+ */
 export interface WriteConflict {
-  readonly kind: 'exists' | 'changed' | 'deleted'
+  readonly kind: 'exists' | 'changed' | 'deleted' | 'unread'
   readonly differences: readonly ConflictingValue[]
 }
 
@@ -25,26 +28,25 @@ export interface ConflictVersions {
   readonly present: StoredValue
   readonly mine: Uint8Array
   readonly columns: readonly RowColumn[] | undefined
-  /** The user's input for each column. */
-  readonly inputs: readonly CellInput[] | undefined
+  /** The values that the user has typed. */
+  readonly cells: CellValues
 }
 
 /** Classifies a failed compare-and-set, and lists the values that another client has changed. */
-export function conflictOf({ before, present, mine, columns, inputs }: ConflictVersions): WriteConflict {
+export function conflictOf({ before, present, mine, columns, cells }: ConflictVersions): WriteConflict {
   const { value, row } = present
   if (value === undefined) return { kind: 'deleted', differences: [] }
   const kind = before === undefined ? 'exists' : 'changed'
-  if (row === undefined || columns === undefined || inputs === undefined) {
+  if (row === undefined || columns === undefined) {
     return { kind, differences: [{ present: previewOfPair({ value, row }), mine: previewOfValue(mine) }] }
   }
   const differences = columns.flatMap(({ name, keyPosition }, index): readonly ConflictingValue[] => {
     const storedText = previewOfCell(row.cells[index] ?? null)
     const oldText = before?.row && previewOfCell(before.row.cells[index] ?? null)
-    const input = inputs[index]
-    if (keyPosition !== undefined || storedText === oldText || input === undefined) return []
-    const typedText = input.isNull ? 'NULL' : input.text
-    if (before === undefined && typedText === storedText) return []
-    return [{ column: name, present: storedText, mine: isUnchanged(input) ? undefined : typedText }]
+    const typedText = cells.has(index) ? previewOfCell(cells.get(index) ?? null) : undefined
+    const isExpected =
+      before === undefined ? typedText === undefined || typedText === storedText : storedText === oldText
+    return keyPosition !== undefined || isExpected ? [] : [{ column: name, present: storedText, mine: typedText }]
   })
   return { kind, differences }
 }

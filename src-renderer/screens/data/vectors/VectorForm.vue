@@ -1,13 +1,9 @@
 <script setup lang="ts">
-import { computed, onMounted, reactive, ref, shallowRef, useTemplateRef } from 'vue'
+import { computed, onMounted, reactive, ref, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { isValidWallTime } from '#database/model/keys/timestamp'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
-import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
-import { toApiError } from '#renderer/services/connection/api-client'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { submitOnEnter } from '#renderer/ui/fields/submit-on-enter'
@@ -16,6 +12,7 @@ import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { formatDateTime } from '#renderer/ui/format'
 import { parsePastedVector, parseVectorId } from '#tools/row-files/common/parse-vectors'
 import { parseScalarCells, reportLossyScalarCells, scalarCellsJson } from '#tools/row-files/common/vector-json'
+import { useOpenOnLive } from '../use-open-on-live'
 import NumbersField from './NumbersField.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { useVectorRowsStore } from './vector-rows-store'
@@ -28,7 +25,7 @@ const emit = defineEmits<{ saved: [id: bigint]; cancel: [] }>()
 const EXAMPLE_SCALARS = '{"year": 1843}'
 
 const { t, locale } = useI18n()
-const router = useRouter()
+const prepareLive = useOpenOnLive()
 const session = useSessionStore()
 const vectorRows = useVectorRowsStore()
 const messages = useVectorMessages()
@@ -47,8 +44,6 @@ const form = reactive({
 const unsavedGuard = useUnsavedInput(() => form)
 const nameField = useTemplateRef<InstanceType<typeof TextField>>('nameField')
 const wasSubmitted = ref(false)
-const isSaving = ref(false)
-const error = shallowRef<SerializedSandboxError>()
 
 const parsedId = computed(() => messages.tryParse(() => parseVectorId(form.id.trim())))
 const parsedValues = computed(() => messages.tryParse(() => parsePastedVector(table, form.numbers)))
@@ -59,46 +54,37 @@ const contentOf = ({ values, scalars = {} }: VectorRow) => formatVector(values) 
 
 onMounted(() => nameField.value?.focus())
 
-/** Builds a row from the form and passes it to `write`, unless a field is invalid or a save is running. */
-async function submit(write: (newRow: VectorRow) => Promise<void>): Promise<void> {
+/** Queues the write of the form's row, unless a field is invalid. It does not wait for the cluster. */
+function submit(write: (newRow: VectorRow) => Promise<unknown>): void {
   wasSubmitted.value = true
-  const rowId = parsedId.value.value
+  const id = parsedId.value.value
   const numbers = parsedValues.value.value
   const cells = parsedScalars.value.value
-  if (rowId === undefined || numbers === undefined || cells === undefined || isSaving.value) return
+  if (id === undefined || numbers === undefined || cells === undefined) return
   const hasName = form.name !== '' || originalRow?.scalars?.[nameKey] === ''
-  const scalars = hasName ? { ...cells, [nameKey]: form.name } : cells
-  isSaving.value = true
-  error.value = undefined
-  try {
-    if (!isNew)
-      await vectorRows.readUnchanged(table.tableId, rowId, (stored) => contentOf(stored) === contentOf(originalRow))
-    await write({ ...originalRow, id: rowId, values: numbers, scalars })
+  const newRow = { ...originalRow, id, values: numbers, scalars: hasName ? { ...cells, [nameKey]: form.name } : cells }
+  const { tableId, index } = table
+  const values = `${formatVector(numbers)} ${scalarCellsJson(newRow.scalars)}`
+  const description = { title: t('data.grid.row', { key: String(id) }), values }
+  void vectorRows.enqueue({ tableId, id, apply: () => newRow, description }, async () => {
+    if (!isNew) await vectorRows.readUnchanged(tableId, id, (stored) => contentOf(stored) === contentOf(originalRow))
+    await write(newRow)
     reportLosses((reporter) => {
       parsePastedVector(table, form.numbers, reporter)
-      reportLossyScalarCells(table.index, originalRow ?? {}, form.others, reporter)
+      reportLossyScalarCells(index, originalRow ?? {}, form.others, reporter)
     })
-  } catch (thrown) {
-    error.value = toApiError(thrown)
-  } finally {
-    isSaving.value = false
-  }
+  })
+  vectorRows.undo = undefined
+  unsavedGuard.markSaved()
+  emit('saved', id)
 }
 
-const save = () =>
-  submit(async (newRow) => {
-    await vectorRows.put(table.tableId, newRow, !isNew)
-    unsavedGuard.markSaved()
-    emit('saved', newRow.id)
-  })
+const save = () => submit((newRow) => vectorRows.put(table.tableId, newRow, !isNew))
 
-const saveInSteps = () =>
-  submit(async (newRow) => {
-    const trace = await vectorRows.watchPut(table.tableId, newRow, !isNew)
-    unsavedGuard.markSaved()
-    emit('cancel')
-    await router.push({ name: 'live', query: { trace } })
-  })
+function saveInSteps(): void {
+  const openOnLive = prepareLive()
+  submit(async (newRow) => openOnLive(await vectorRows.watchPut(table.tableId, newRow, !isNew)))
+}
 </script>
 
 <template>
@@ -134,12 +120,9 @@ const saveInSteps = () =>
     <p v-if="originalRow?.expiresAtMs !== undefined && isValidWallTime(originalRow.expiresAtMs)" class="small quiet">
       {{ t('data.expires', { time: formatDateTime(originalRow.expiresAtMs, locale) }) }}
     </p>
-    <ErrorCard v-if="error" :error />
     <div class="row wrap gap-2">
-      <ActionButton primary type="submit" :disabled="isSaving">{{ t('vectorData.form.save') }}</ActionButton>
-      <ActionButton v-if="session.remote === undefined" :disabled="isSaving" @click="saveInSteps">{{
-        t('data.form.watch')
-      }}</ActionButton>
+      <ActionButton primary type="submit">{{ t('vectorData.form.save') }}</ActionButton>
+      <ActionButton v-if="session.remote === undefined" @click="saveInSteps">{{ t('data.form.watch') }}</ActionButton>
       <ActionButton quiet @click="emit('cancel')">{{ t('action.cancel') }}</ActionButton>
     </div>
   </form>

@@ -78,17 +78,15 @@ const columns = computed(() => {
 })
 
 const scalarColumns = computed(() => columns.value.slice(1, -1))
-const { cell: editedCell, pendingAt, ...edit } = useScalarEdit(() => table)
+const { cell: editedCell, ...edit } = useScalarEdit(() => table)
 const list = useTemplateRef<HTMLElement>('list')
 const focusGrid = () => list.value?.querySelector<HTMLElement>('[role=grid]')?.focus()
 const keyOf = (row: VectorRow, { id, title }: GridColumn<VectorRow>) =>
   id === 'name' ? (nameKeyOf(row.scalars) ?? nameKeyOf(vectorRows.rows?.find(vectorNameOf)?.scalars) ?? 'name') : title
 const isEdited = (row: VectorRow, column: GridColumn<VectorRow>) =>
   editedCell.value?.id === row.id && editedCell.value.key === keyOf(row, column) && columnId.value === column.id
-function textOf(row: VectorRow, column: GridColumn<VectorRow>): string {
-  const pending = pendingAt(row.id, keyOf(row, column))
-  return pending === undefined ? column.text(row) : formatScalar(pending.value)
-}
+const isSaving = (row: VectorRow, column: GridColumn<VectorRow>) =>
+  vectorRows.queued.some(({ id, key = keyOf(row, column) }) => id === row.id && key === keyOf(row, column))
 /** The column that was last edited. */
 const columnId = ref<string>()
 
@@ -203,10 +201,10 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
           <div
             v-else
             class="scalar one-line"
-            :aria-busy="pendingAt(row.id, keyOf(row, column)) && true"
+            :aria-busy="isSaving(row, column) || undefined"
             @dblclick="canWrite && ($event.stopPropagation(), editCell(row.id, column))"
           >
-            {{ textOf(row, column) }}
+            {{ column.text(row) }}
           </div>
         </template>
         <template #cell-vector="{ row }">

@@ -9,6 +9,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { useDataRoute } from '../data-route'
 import StructureView from '../StructureView.vue'
+import UnsavedChanges from '../UnsavedChanges.vue'
 import { provideVectorCommands } from './use-vector-commands'
 import { useVectorAddress } from './vector-address'
 import { useVectorRowsStore } from './vector-rows-store'
@@ -67,6 +68,7 @@ defineExpose({ read })
     <p v-else-if="session.folders && view === 'search'" class="unread quiet">{{ t('folders.needsCluster') }}</p>
     <VectorSearch v-else-if="view === 'search'" ref="shown" :table :regions />
     <VectorRows v-else ref="shown" :table :regions :can-write @open="emit('open')" />
+    <UnsavedChanges :table-id="table.tableId" />
   </div>
 </template>
 

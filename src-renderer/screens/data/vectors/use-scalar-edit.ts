@@ -4,13 +4,11 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ScalarCells, VectorRow } from '#database/model/vector-row'
 import { text } from '#renderer/locales/text'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
-import { toApiError } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
-import { useSessionStore } from '#renderer/services/stores/session-store'
-import { askBeforeLeavingCluster, useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
+import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { parseScalarCells, reportLossyScalarCells } from '#tools/row-files/common/vector-json'
 import { useVectorMessages } from './use-vector-messages'
-import { useVectorRowsStore } from './vector-rows-store'
+import { useVectorRowsStore, withScalar, type VectorChange } from './vector-rows-store'
 import { formatScalar, type VectorTableInfo } from './vector-text'
 
 interface EditedScalar {
@@ -21,28 +19,19 @@ interface EditedScalar {
   text: string
 }
 
-/** Edits one scalar value in the list of a vector table. Its write is queued, and notices report why it has failed. */
+/** Edits one scalar value in the list of a vector table. Its write is queued. */
 export function useScalarEdit(table: () => VectorTableInfo) {
   const { t } = useI18n()
   const vectorRows = useVectorRowsStore()
   const messages = useVectorMessages()
   const { reportLosses } = useLossNotice()
   const cell = shallowRef<EditedScalar>()
-  const session = useSessionStore()
-  /** The values whose writes are queued, oldest first. */
-  const pending = shallowReactive<Array<{ id: bigint; key: string; value: ScalarCells[string] | undefined }>>([])
-  const pendingAt = (id: bigint, key: string) => pending.findLast((each) => each.id === id && each.key === key)
-  let queue: Promise<unknown> = Promise.resolve()
   const isChanged = () => cell.value !== undefined && cell.value.text !== formatScalar(cell.value.before)
   const close = () => void (cell.value = undefined)
   useUnsavedInput(isChanged)
-  askBeforeLeavingCluster(
-    () => pending.length > 0,
-    () => pending.splice(0),
-  )
 
   function begin({ id, scalars }: VectorRow, key: string): void {
-    const before = (pendingAt(id, key) ?? { value: scalars?.[key] }).value
+    const before = scalars?.[key]
     if (vectorRows.formMode !== undefined)
       notice.value = { kind: 'reason', title: t('data.grid.edit'), text: t('data.grid.formIsOpen') }
     else cell.value ??= shallowReactive({ id, key, before, text: formatScalar(before) })
@@ -55,34 +44,25 @@ export function useScalarEdit(table: () => VectorTableInfo) {
     return typed.trim() === '' ? '{}' : `{${JSON.stringify(key)}:${typed}}`
   }
 
-  /** Runs a task after the earlier ones, unless another cluster is open by then. */
-  function enqueue<Result>(task: () => Promise<Result>): Promise<Result | undefined> {
-    const { generation } = session
-    const result = queue.then(() => (session.generation === generation ? task() : undefined))
-    queue = result.catch(() => undefined)
-    return result
-  }
-
-  async function write(edited: EditedScalar, json: string, value: ScalarCells[string] | undefined): Promise<void> {
-    const { tableId, index, name } = table()
-    const { id, key, before } = edited
-    pending.push({ id, key, value })
-    const written = enqueue(() => vectorRows.replaceScalar(tableId, id, key, before, value))
+  async function write({ id, key, before }: EditedScalar, json: string, value: ScalarCells[string] | undefined) {
+    const { tableId, index } = table()
+    const changeTo = (newValue: typeof value): VectorChange => ({
+      tableId,
+      id,
+      key,
+      apply: (row) => row && withScalar(row, key, newValue),
+      description: { title: t('data.grid.field', { column: key, key: String(id) }), values: formatScalar(newValue) },
+    })
+    const written = vectorRows.enqueue(changeTo(value), () => vectorRows.replaceScalar(tableId, id, key, before, value))
     vectorRows.undo = async () => {
       vectorRows.undo = undefined
-      await enqueue(async () => {
-        const row = await written.catch(() => undefined)
+      await vectorRows.enqueue(changeTo(before), async () => {
+        const row = await written
         return row && vectorRows.replaceScalar(tableId, id, key, row.scalars?.[key], before)
       })
     }
-    try {
-      const row = await written
-      if (row !== undefined) reportLosses((reporter) => reportLossyScalarCells(index, row, json, reporter))
-    } catch (thrown) {
-      const title = `${t('data.grid.field', { column: key, key: String(id) })} = ${edited.text}`
-      notice.value = { kind: 'error', title: t('data.inTable', { table: name, title }), error: toApiError(thrown) }
-    }
-    pending.shift()
+    const row = await written
+    if (row !== undefined) reportLosses((reporter) => reportLossyScalarCells(index, row, json, reporter))
   }
 
   /** Closes the editor, and queues the write of a changed cell. An invalid value keeps it open, and this returns false. */
@@ -103,5 +83,5 @@ export function useScalarEdit(table: () => VectorTableInfo) {
     return true
   }
 
-  return { cell, pendingAt, begin, save, close }
+  return { cell, begin, save, close }
 }

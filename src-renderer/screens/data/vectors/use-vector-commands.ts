@@ -1,9 +1,7 @@
 import { watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import type { VectorRow } from '#database/model/vector-row'
 import { provideCommands } from '#renderer/services/commands/command-registry'
-import { runAction } from '#renderer/services/commands/run-command'
 import { notice } from '#renderer/services/notice'
 import { mayDiscardVisible } from '#renderer/ui/fields/unsaved-input'
 import { useDataRoute } from '../data-route'
@@ -19,7 +17,7 @@ import { vectorLabel } from './vector-text'
 export function provideVectorCommands(tableId: number, canWrite: () => boolean, onFormOpen: () => void): void {
   const { t } = useI18n()
   const vectorRows = useVectorRowsStore()
-  const { table, view, updateQuery } = useDataRoute()
+  const { view, updateQuery } = useDataRoute()
   const { select } = useVectorAddress()
 
   async function openForm(form: 'add' | 'edit'): Promise<void> {
@@ -41,26 +39,31 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
   )
 
   async function deleteSelectedRow(): Promise<void> {
-    const { id } = vectorRows.selection ?? {}
+    const { id, row: shownRow } = vectorRows.selection ?? {}
     if (id === undefined) return
-    const { row, isPartial } = await vectorRows.remove(tableId, id)
+    const description = { title: t('data.notDeleted.one', { key: String(id) }) }
+    const deletion = vectorRows.enqueue({ tableId, id, apply: () => undefined, description }, () =>
+      vectorRows.remove(tableId, id),
+    )
+    let isUndone = false
+    async function undo(): Promise<void> {
+      if (isUndone || id === undefined) return
+      isUndone = true
+      if (vectorRows.undo === undo) vectorRows.undo = undefined
+      const failed = { title: t('data.notRestored.one', { key: String(id) }) }
+      await vectorRows.enqueue({ tableId, id, apply: () => shownRow, description: failed }, async () => {
+        const { row } = (await deletion) ?? {}
+        if (row !== undefined) await vectorRows.put(tableId, row, false)
+        notice.value = undefined
+      })
+    }
+    vectorRows.undo = undo
+    await select(undefined)
+    const { row, isPartial } = (await deletion) ?? {}
     if (row === undefined) return
-    // The user may have opened another table meanwhile.
-    if (table.value === tableId) vectorRows.undo = () => restoreRow(row)
-    if (table.value === tableId && vectorRows.selection?.id === id) await select(undefined)
     const title = t('data.deleted.one', { key: vectorLabel(row) })
     const text = isPartial ? t('vectorData.rows.undoLoses') : undefined
-    notice.value = {
-      kind: 'undo',
-      title,
-      text,
-      undo: () => void runAction(t('data.undoChange'), () => restoreRow(row)),
-    }
-  }
-
-  async function restoreRow(row: VectorRow): Promise<void> {
-    await vectorRows.put(tableId, row, false)
-    notice.value = undefined
+    notice.value = { kind: 'undo', title, text, undo: () => void undo() }
   }
 
   function unavailableReason(): string | undefined {

@@ -1,12 +1,13 @@
 import { defineStore } from 'pinia'
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, shallowReactive, shallowRef, watch } from 'vue'
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { ScalarCells, VectorRow } from '#database/model/vector-row'
+import { PREVIEW_DIMENSIONS, type ScalarCells, type VectorRow } from '#database/model/vector-row'
 import { text } from '#renderer/locales/text'
-import { useApiClient } from '#renderer/services/connection/api-client'
+import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { VectorPage, VectorRowView } from '#tools/inspection/vectors/vector-view-types'
+import { usePendingChanges, type ChangeFailure } from '../pending-changes'
 import { formatScalar } from './vector-text'
 
 const PAGE_ROWS = 200
@@ -23,6 +24,33 @@ interface VectorList extends Pick<VectorPage, 'check'> {
   readonly next?: bigint | undefined
   readonly lacksScalars: boolean
 }
+
+/** A change of one row, which the list shows until it is saved. */
+export interface VectorChange {
+  readonly tableId: number
+  readonly id: bigint
+  /** The name of the scalar value, if only one changes. */
+  readonly key?: string
+  /** Returns the row as it will be. Undefined is no row. */
+  readonly apply: (row: VectorRow | undefined) => VectorRow | undefined
+  /** Names the change if it fails. */
+  readonly description: Pick<ChangeFailure, 'title' | 'values'>
+}
+
+/** Returns a row in which one scalar value is set or removed. */
+export function withScalar(row: VectorRow, key: string, value: ScalarCells[string] | undefined): VectorRow {
+  const others = Object.fromEntries(Object.entries(row.scalars ?? {}).filter(([name]) => name !== key))
+  return { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }
+}
+
+const withRow = (rows: readonly VectorRow[], id: bigint, row: VectorRow | undefined): readonly VectorRow[] =>
+  rows
+    .filter((each) => each.id !== id)
+    .concat(row ?? [])
+    .sort((one, other) => Number(one.id - other.id))
+
+const isListed = ({ start, next }: VectorList, id: bigint) =>
+  id >= (start.from ?? 0n) && (next === undefined || id < next)
 
 function toApiRow({ id, values, scalars = {}, tableData, scalarTypes, expiresAtMs }: VectorRow) {
   const cells = Object.entries(scalars).map(([key, cell]) => {
@@ -43,8 +71,19 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     isManual: true,
     keepsData: true,
   })
-  /** The rows in the order of ids, each with only its first numbers. Undefined until the first page arrives. */
-  const rows = computed(() => list.data.value?.rows)
+  const pending = usePendingChanges()
+  /** The changes that are queued, oldest first. */
+  const queued = shallowReactive<VectorChange[]>([])
+  let queue: Promise<unknown> = Promise.resolve()
+  /** The rows as the user sees them, in the order of ids, each with only its first numbers. Undefined until the first page arrives. */
+  const rows = computed(() => {
+    const shown = list.data.value
+    const changes = queued.filter(({ tableId, id }) => tableId === shown?.start.tableId && isListed(shown, id))
+    return (
+      shown &&
+      changes.reduce((all, { id, apply }) => withRow(all, id, apply(all.find((row) => row.id === id))), shown.rows)
+    )
+  })
   /** The id at which the next page begins, or undefined after the last page. */
   const nextPageId = computed(() => list.data.value?.next)
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
@@ -62,6 +101,16 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     async (input) => ({ id: input.id, ...(await vectors.row.query(input)) }),
     { input: () => selected.value, isManual: true },
   )
+  /** The selected row as the user sees it. Until it is read, the list stands in if it has all numbers of the row. */
+  const shownSelection = computed(() => {
+    const { tableId, id } = selected.value ?? {}
+    if (id === undefined) return undefined
+    const listedRow = list.data.value?.rows.find((row) => row.id === id && row.values.length < PREVIEW_DIMENSIONS)
+    const stored = selection.data.value ?? (listedRow && { id, row: listedRow, isPartial: false })
+    const changes = queued.filter((change) => change.tableId === tableId && change.id === id)
+    if (changes.length === 0) return stored
+    return { id, isPartial: false, ...stored, row: changes.reduce((row, { apply }) => apply(row), stored?.row) }
+  })
   const formMode = ref<'add' | 'edit'>()
   /** Undoes the latest change, if that is possible. Each write resets it, so that it never undoes an earlier change. */
   const undo = shallowRef<() => Promise<unknown>>()
@@ -74,8 +123,15 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
       return { ...page, start, rows: [...loadedRows, ...page.rows] }
     }
     // Reading the same list again should not take away the rows that the user has scrolled to.
-    const limit = Math.min(MAX_ROWS_PER_REQUEST, Math.max(PAGE_ROWS, loadedRows.length))
-    return { ...(await vectors.page.query({ ...start, limit })), start }
+    const wantedCount = Math.max(PAGE_ROWS, loadedRows.length)
+    const readFrom = (from: bigint | undefined, count: number) =>
+      vectors.page.query({ ...start, from, limit: Math.min(MAX_ROWS_PER_REQUEST, count) })
+    let page = await readFrom(start.from, wantedCount)
+    while (page.next !== undefined && page.rows.length < loadedRows.length) {
+      const more = await readFrom(page.next, wantedCount - page.rows.length)
+      page = { ...more, rows: [...page.rows, ...more.rows] }
+    }
+    return { ...page, start }
   }
 
   /** Loads the first page, starting at the id `from`. The old rows stay until it arrives. */
@@ -101,11 +157,31 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   function applyChange(tableId: number, id: bigint, row: VectorRow | undefined): void {
     if (listed.value?.tableId !== tableId) return
     if (selected.value?.id === id) selection.patch((shown) => ({ ...shown, row }))
-    list.patch((shown) => {
-      if (id < (shown.start.from ?? 0n) || (shown.next !== undefined && id >= shown.next)) return shown
-      const otherRows = shown.rows.filter((each) => each.id !== id)
-      return { ...shown, rows: otherRows.concat(row ?? []).sort((one, other) => Number(one.id - other.id)) }
+    list.patch((shown) => (isListed(shown, id) ? { ...shown, rows: withRow(shown.rows, id, row) } : shown))
+  }
+
+  /**
+   * Shows a change at once, and runs its work after that of the earlier ones. If that fails, the change stays on the screen
+   * as unsaved.
+   * @returns the result of the work, or undefined if it has failed or another cluster is open by then
+   */
+  function enqueue<Result>(change: VectorChange, work: () => Promise<Result>): Promise<Result | undefined> {
+    const { generation } = session
+    const unsaved = pending.add(change.tableId, [])
+    queued.push(change)
+    const result = queue.then(async () => {
+      try {
+        return session.generation === generation ? await work() : undefined
+      } catch (thrown) {
+        unsaved.failure = { ...change.description, error: toApiError(thrown), retry: () => void enqueue(change, work) }
+        return undefined
+      } finally {
+        queued.shift()
+        pending.settle(unsaved)
+      }
     })
+    queue = result
+    return result
   }
 
   /**
@@ -113,12 +189,6 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
    * @throws API errors; CLIENT_KEY_EXISTS if the id is taken and `replaces` is false.
    */
   async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<VectorRow> {
-    const storedRow = await write(tableId, row, replaces)
-    undo.value = undefined
-    return storedRow
-  }
-
-  async function write(tableId: number, row: VectorRow, replaces: boolean): Promise<VectorRow> {
     await vectors.put.mutate({ tableId, ...toApiRow(row), replaces })
     // The store may convert a value, and the next edit must expect the stored one. If this read fails, the write still counts.
     const { row: storedRow = row } = await vectors.row.query({ tableId, id: row.id }).catch(() => ({ row: undefined }))
@@ -153,8 +223,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
       id,
       ({ scalars }) => formatScalar(scalars?.[key]) === formatScalar(expected),
     )
-    const others = Object.fromEntries(Object.entries(row.scalars ?? {}).filter(([name]) => name !== key))
-    return write(tableId, { ...row, scalars: value === undefined ? others : { ...others, [key]: value } }, true)
+    return put(tableId, withScalar(row, key, value), true)
   }
 
   /** Starts a {@link put} that pauses at each stage, and returns its trace id. */
@@ -180,7 +249,9 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     fullyLoadedTableId,
     lacksScalars,
     check,
-    selection: selection.data,
+    selection: shownSelection,
+    queued,
+    enqueue,
     formMode,
     undo,
     listError: list.error,

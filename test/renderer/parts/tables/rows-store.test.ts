@@ -2,6 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { createApp } from 'vue'
 import { bytesToHex } from '#base/bytes/hex'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
+import { isRead } from '#renderer/parts/tables/region-rows'
 import { useRowStore } from '#renderer/parts/tables/row-store'
 import { ROWS_PER_PAGE, useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -55,7 +56,7 @@ describe('list of rows', () => {
     keyspace.add(pair(100, 'a', 'v'), pair(101, 'b', 'v'), pair(101, 'c', 'v'), pair(200, 'd', 'v'))
     await rows.open([region(100), region(101)])
     expect(texts()).toEqual([['t1/a'], ['t1/b', 't1/c']])
-    expect(rows.regions.every(({ next }) => next === undefined)).toBe(true)
+    expect(rows.regions.every(isRead)).toBe(true)
     expect(pages()).toBe(1)
   })
 
@@ -68,7 +69,7 @@ describe('list of rows', () => {
     expect(texts().map(({ length }) => length)).toEqual([ROWS_PER_PAGE, 2])
     await rows.readMore(0)
     expect(texts().map(({ length }) => length)).toEqual([ROWS_PER_PAGE + 3, 2])
-    expect(rows.regions.every(({ next }) => next === undefined)).toBe(true)
+    expect(rows.regions.every(isRead)).toBe(true)
   })
 
   it('reads only a few regions of a remote cluster at a time', async () => {
@@ -77,10 +78,10 @@ describe('list of rows', () => {
     useSessionStore(api.pinia).receive(remoteSession())
     await useKeyLineStore(api.pinia).load()
     await rows.open(wanted.map(({ regionId }) => region(regionId)))
-    expect(rows.regions.filter(({ next }) => next === undefined)).toHaveLength(8)
+    expect(rows.regions.filter(isRead)).toHaveLength(8)
     breakRegion(108)
     await rows.readMore(8)
-    expect(rows.regions.filter(({ next, error }) => next === undefined || error !== undefined)).toHaveLength(16)
+    expect(rows.regions.filter((each) => isRead(each) || each.error !== undefined)).toHaveLength(16)
   })
 
   it('shows the rows of other regions if one cannot be read, and tries again on request', async () => {
@@ -143,6 +144,7 @@ describe('list of rows', () => {
       return answer?.(input)
     })
     const slow = rows.open([region(100)])
+    await expect.poll(() => release).toHaveLength(1)
     await rows.open([region(200)])
     release[0]?.()
     await slow
@@ -150,13 +152,13 @@ describe('list of rows', () => {
     expect(rows.isLoading).toBe(false)
   })
 
-  it('inserts a written row only into the part that was read', async () => {
+  it('inserts a written row, also between keys that are not read', async () => {
     fill(ROWS_PER_PAGE + 1)
     await rows.open([region(100)])
     rows.upsertRow(pair(100, 'k00000a', 'new'))
     expect(texts()[0]?.slice(0, 3)).toEqual(['t1/k00000', 't1/k00000a', 't1/k00001'])
     rows.upsertRow(pair(100, 'z', 'not read yet'))
-    expect(texts()[0]).toHaveLength(ROWS_PER_PAGE + 1)
+    expect([texts()[0]?.at(-1), rows.regions[0]?.gaps.length]).toEqual(['t1/z', 2])
     rows.remove(keyBytes(100, 'k00000'))
     expect(texts()[0]?.[0]).toBe('t1/k00000a')
   })
@@ -170,7 +172,8 @@ describe('list of rows', () => {
 })
 
 describe('selected row', () => {
-  const key = { kind: 'table', tableId: 1, text: 'a' } as const
+  const key = keyBytes(100, 'a')
+  const seen = () => Promise.resolve(utf8('one'))
 
   it('loads a shortened value, and the whole one only on request', async () => {
     keyspace.add(pair(100, 'big', 'abc', 10_000))
@@ -205,22 +208,11 @@ describe('selected row', () => {
     expect(row.selectedRow).toBeUndefined()
   })
 
-  it('does not leave the row that the user has selected during a slow write', async () => {
-    keyspace.add(pair(100, 'a', 'one'), pair(100, 'b', 'two'))
-    await rows.open([region(100)])
-    await row.show(keyBytes(100, 'a'))
-    const writing = row.write({ kind: 'table', tableId: 1, text: 'a' }, { value: utf8('new'), expected: utf8('one') })
-    await row.show(keyBytes(100, 'b'))
-    await writing
-    expect(row.selectedRow).toMatchObject({ key: { text: 't1/b' }, value: utf8('two') })
-    expect(rows.find(keyBytes(100, 'a'))?.value).toEqual(utf8('new'))
-  })
-
   it('updates the list when it is written, deleted and restored', async () => {
     await rows.open([region(100)])
-    await row.write(key, { value: utf8('one'), expected: undefined })
+    await row.replace(key, undefined, utf8('one'))
     expect(texts()).toEqual([['t1/a']])
-    const { putBack: undo } = await row.remove(keyBytes(100, 'a'))
+    const { putBack: undo } = await row.remove(key, seen)
     expect([texts(), row.selectedRow]).toEqual([[[]], undefined])
     expect(await undo()).toBe('restored')
     expect(texts()).toEqual([['t1/a']])
@@ -228,27 +220,19 @@ describe('selected row', () => {
 
   it('is not restored if another client has written it since', async () => {
     keyspace.add(pair(100, 'a', 'one'))
-    const { putBack: undo } = await row.remove(keyBytes(100, 'a'))
+    const { putBack: undo } = await row.remove(key, seen)
     keyspace.add(pair(100, 'a', 'theirs'))
     expect(await undo()).toBe('rewritten')
     expect(keyspace.at(keyBytes(100, 'a'))?.value).toEqual(utf8('theirs'))
-  })
-
-  it('is written only if it has the expected value, otherwise the current value is returned and shown', async () => {
-    keyspace.add(pair(100, 'a', 'one'))
-    const refused = await row.write(key, { value: utf8('two'), expected: undefined })
-    expect(refused.present?.value).toEqual(utf8('one'))
-    expect(row.selectedRow?.value).toEqual(utf8('one'))
-    expect((await row.write(key, { value: utf8('two'), expected: utf8('one') })).present).toBeUndefined()
-    expect(keyspace.at(keyBytes(100, 'a'))?.value).toEqual(utf8('two'))
   })
 
   it('reports why a write failed, and passes on the time to live', async () => {
     api.answers.set('keyspace.compareAndSet', () => {
       throw apiError({ code: 'CLIENT_OUTCOME_UNKNOWN', message: 'The leader went away.', details: {} })
     })
-    const write = { value: utf8('one'), expected: undefined, timeToLiveMs: 5000 }
-    await expect(row.write(key, write)).rejects.toThrow('The leader went away.')
+    await expect(row.replace(key, undefined, utf8('one'), { timeToLiveMs: 5000 })).rejects.toThrow(
+      'The leader went away.',
+    )
     expect(api.calls.at(-1)).toMatchObject({ procedure: 'keyspace.compareAndSet', input: { timeToLiveMs: 5000 } })
   })
 

@@ -12,7 +12,7 @@ import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
-import { column, detail, table } from './some-tables'
+import { column, detail, detailWithColumns, table } from './some-tables'
 
 const columns = [column('id', 'BIGINT', 0), column('item', 'VARCHAR'), column('weight', 'FLOAT')]
 const definition = { tableId: 1, name: 't1', columns, schemaVersion: 1, timeZone: 'UTC', isSortedAsText: false }
@@ -30,7 +30,7 @@ beforeEach(() => {
   const typed = { ...table(1), rowFormat: 'columns' as const }
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [typed, table(2)] }])
   api.answers.set('tables.detail', ({ tableId }: { tableId: number }) =>
-    tableId === 1 ? { ...detail(1), table: typed, columns } : detail(2),
+    tableId === 1 ? detailWithColumns(typed, columns) : detail(2),
   )
   lamp = keyspace.addRow(1, 1n, 'lamp', 2)
 })
@@ -60,7 +60,7 @@ async function type(text: string): Promise<void> {
   await field().setValue(text)
 }
 async function saveAnyway(): Promise<void> {
-  await screen.get('.unsaved-cell button').trigger('click')
+  await screen.get('.unsaved-change button').trigger('click')
   await flushPromises()
 }
 const stored = () => keyspace.at(lamp)?.row?.cells
@@ -505,11 +505,10 @@ it('restores the time to live of a row that a new one has replaced', async () =>
   await flushPromises()
   await screen.get('form :focus').setValue('ada')
   await screen.get('form textarea').setValue('new')
-  // The first attempt shows the stored row, and the second one replaces it.
-  for (let attempt = 1; attempt <= 2; attempt += 1) {
-    await screen.get('form textarea').trigger('submit')
-    await flushPromises()
-  }
+  await screen.get('form textarea').trigger('submit')
+  await flushPromises()
+  await screen.get('.unsaved-change button').trigger('click')
+  await flushPromises()
   await runCommand('data.undo')
   expect(compareAndSets().slice(1)).toMatchObject([{ timeToLiveMs: null }, { expiresAtMs: 4e12 }])
 })

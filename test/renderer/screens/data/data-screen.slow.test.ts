@@ -272,10 +272,9 @@ describe('changing rows', () => {
     await field('input').setValue('ada')
     await field('textarea').setValue('new')
     await submit()
-    expect(aside().get('.conflict').text()).toMatch(/^A row with this key exists already\..*\{"born":1815\}.*new$/)
+    expect(screen.get('.conflict').text()).toMatch(/^A row with this key exists already\..*\{"born":1815\}.*new$/)
     expect(valueAt(100, 'ada')).toBe('{"born":1815}')
-    expect(button('Replace it')).toBeDefined()
-    await submit()
+    await press('Replace it')
     expect(valueAt(100, 'ada')).toBe('new')
   })
 
@@ -326,12 +325,12 @@ describe('changing rows', () => {
     await field('textarea').setValue('mine')
     keyspace.add(pair(100, 'ada', 'theirs'))
     await submit()
-    expect(aside().get('.conflict').text()).toMatch(/^Another client has changed this row.*theirs.*mine$/)
+    expect(screen.get('.conflict').text()).toMatch(/^Another client has changed this row.*theirs.*mine$/)
     expect(valueAt(100, 'ada')).toBe('theirs')
     keyspace.add(pair(100, 'ada', 'theirs again'))
-    await submit()
-    expect(aside().get('.conflict').text()).toContain('theirs again')
-    await submit()
+    await press('Save mine')
+    expect(screen.get('.conflict').text()).toContain('theirs again')
+    await press('Save mine')
     expect(valueAt(100, 'ada')).toBe('mine')
   })
 
@@ -339,7 +338,6 @@ describe('changing rows', () => {
     ['Escape', () => field('textarea').trigger('keydown', { key: 'Escape' })],
     ['a click on another row', () => screen.findAll('.row-list .row')[1]?.trigger('click')],
     ['another table', () => void api.router.push('/data/2')],
-    ['the button that closes the form', () => aside().get('[aria-label="Edit row"]').trigger('click')],
     ['the command for a new row', () => void runCommand('data.add')],
   ])('asks before %s discards a typed value', async (_, leave) => {
     await edit('ada')
@@ -381,9 +379,9 @@ describe('changing rows', () => {
     await field('textarea').setValue('mine')
     keyspace.add(pair(100, 'ada', 'theirs'))
     await submit()
-    await press('Keep the stored row')
-    expect((field('textarea').element as HTMLTextAreaElement).value).toBe('theirs')
-    expect(aside().find('.conflict').exists()).toBe(false)
+    await press('Discard')
+    expect(screen.get('.row-list').text()).toContain('theirs')
+    expect(screen.find('.conflict').exists()).toBe(false)
   })
 
   it('keeps the typed value of a row that was deleted meanwhile, and adds it again on request', async () => {
@@ -391,7 +389,7 @@ describe('changing rows', () => {
     await field('textarea').setValue('mine')
     keyspace.remove(keyBytes(100, 'ada'))
     await submit()
-    expect(aside().get('.conflict').text()).toContain('has been deleted')
+    expect(screen.get('.conflict').text()).toContain('has been deleted')
     expect(keyspace.at(keyBytes(100, 'ada'))).toBeUndefined()
     await press('Add it again')
     expect(valueAt(100, 'ada')).toBe('mine')
@@ -432,6 +430,22 @@ describe('changing rows', () => {
     expect(aside().text()).toContain('too much to edit here')
     await submit()
     expect(keyspace.at(keyBytes(100, 'large'))?.valueBytes).toBe(64 * 1024 + 1)
+  })
+
+  it('asks before it replaces a long value with what was typed while that was read', async () => {
+    keyspace.add(pair(100, 'long', 'beginning', 5000))
+    await open(`/data/1?key=${hexOf(100, 'long')}`)
+    const deliver = api.delayNextResponse('keyspace.value')
+    await runCommand('data.edit')
+    await flushPromises()
+    await field('textarea').setValue('appended')
+    deliver()
+    await flushPromises()
+    await submit()
+    expect(screen.get('.conflict').text()).toContain('You typed before the whole value was read')
+    expect(valueAt(100, 'long')).toBe('beginning')
+    await press('Save mine')
+    expect(valueAt(100, 'long')).toBe('appended')
   })
 
   it('protects a change of a value that is too large to edit', async () => {

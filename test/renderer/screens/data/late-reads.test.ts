@@ -2,7 +2,7 @@ import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
 import type { VectorRow } from '#database/model/vector-row'
-import { rawKey, useRowStore } from '#renderer/parts/tables/row-store'
+import { useRowStore } from '#renderer/parts/tables/row-store'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { useVectorRowsStore } from '#renderer/screens/data/vectors/vector-rows-store'
 import { runCommand } from '#renderer/services/commands/run-command'
@@ -63,10 +63,8 @@ describe('a late read of a row', () => {
   const select = (name: string) => () => api.router.push(`/data/1?key=${bytesToHex(keyBytes(100, name))}`)
   const keys = () => screen.findAll('.row-list .key').map((cell) => cell.text())
   const write = (value: string, expected?: string) =>
-    useRowStore(api.pinia).write(rawKey(ada), {
-      value: utf8(value),
-      expected: expected === undefined ? undefined : utf8(expected),
-    })
+    useRowStore(api.pinia).replace(ada, expected === undefined ? undefined : utf8(expected), utf8(value))
+  const seen = () => Promise.resolve(utf8('earlier'))
 
   beforeEach(async () => {
     keyspace.add(pair(100, 'ada', 'earlier'), pair(100, 'bob', 'other'))
@@ -86,15 +84,15 @@ describe('a late read of a row', () => {
   })
 
   it('does not take away a row that was inserted', async () => {
-    await useRowStore(api.pinia).remove(ada)
+    await useRowStore(api.pinia).remove(ada, seen)
     await overtake('keyspace.page', select('ada'), () => write('inserted'))
     expect(keys()).toEqual(['ada', 'bob'])
   })
 
   it('does not bring back a row that was restored and deleted again', async () => {
     const rowStore = useRowStore(api.pinia)
-    const { putBack } = await rowStore.remove(ada)
-    await overtake('keyspace.page', putBack, () => rowStore.remove(ada))
+    const { putBack } = await rowStore.remove(ada, seen)
+    await overtake('keyspace.page', putBack, () => rowStore.remove(ada, seen))
     expect(keys()).toEqual(['bob'])
   })
 })

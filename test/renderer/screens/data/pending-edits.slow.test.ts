@@ -12,7 +12,7 @@ import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-ap
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
-import { column, detail, table } from './some-tables'
+import { column, detail, detailWithColumns, table } from './some-tables'
 
 const columns = [column('id', 'BIGINT', 0), column('name', 'VARCHAR'), column('age', 'INTEGER')]
 
@@ -29,7 +29,7 @@ beforeEach(() => {
   const typed = { ...table(1), rowFormat: 'columns' as const }
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [typed, table(2)] }])
   api.answers.set('tables.detail', ({ tableId }: { tableId: number }) =>
-    tableId === 1 ? { ...detail(1), table: typed, columns } : detail(2),
+    tableId === 1 ? detailWithColumns(typed, columns) : detail(2),
   )
   keys = ['Ann', 'Ben', 'Cy'].map((name, at) => keyspace.addRow(1, BigInt(at + 1), name, 30))
   keyspace.add(pair(200, 'ada', 'x'))
@@ -105,17 +105,6 @@ it('shows a saved value although the user selects another row while it is read a
 })
 
 describe('while a write waits', () => {
-  it('shows the typed values as pending, and writes them where they were typed after a click elsewhere', async () => {
-    await open()
-    const answer = delay('keyspace.compareAndSet')
-    await press('1', 'Enter', '2', 'Enter', '3', 'Enter')
-    await click('[role=gridcell]', 'Ann')
-    const pending = textsOf('.cell[aria-busy=true]')
-    await answer()
-    await expect.poll(stored).toEqual(['Ann 1', 'Ben 2', 'Cy 3'])
-    expect([pending, textsOf('.cell[aria-busy=true]')]).toEqual([['1', '2', '3'], []])
-  })
-
   it('writes to the table in which the user typed, and does not hold up another table', async () => {
     await open()
     const answer = delay('keyspace.encodeRow')
@@ -136,7 +125,7 @@ describe('while a write waits', () => {
     void runCommand('data.undo')
     await press('ArrowUp', 'ArrowLeft', 'C', 'Enter')
     await answer()
-    expect([stored()[0], textsOf('.unsaved-cell')]).toEqual(['C 1', []])
+    expect([stored()[0], textsOf('.unsaved-change')]).toEqual(['C 1', []])
   })
 
   it('edits and copies the pending text of a cell', async () => {
@@ -163,9 +152,23 @@ describe('while a write waits', () => {
     await answer('CLIENT_TIMED_OUT')
     expect([textsOf('.cell[aria-invalid=true]'), document.activeElement]).toEqual([['1'], field().element])
     await press('Enter')
-    expect(screen.get('.unsaved-cell').text()).toMatch(/age of the row .*No leader/s)
-    await click('.unsaved-cell button', 'Try again')
-    expect([stored(), textsOf('.unsaved-cell')]).toEqual([['Ann 1', 'Ben 2', 'Cy 30'], []])
+    expect(screen.get('.unsaved-change').text()).toMatch(/age of the row .*No leader/s)
+    await click('.unsaved-change button', 'Try again')
+    expect([stored(), textsOf('.unsaved-change')]).toEqual([['Ann 1', 'Ben 2', 'Cy 30'], []])
+  })
+
+  it('keeps a paste and a deletion that were not saved, and makes them on request', async () => {
+    await open()
+    const answers = [delay('keyspace.compareAndSet'), delay('keyspace.delete')]
+    await paste('1\n2')
+    await press('ArrowDown', 'ArrowDown')
+    void runCommand('data.delete')
+    await flushPromises()
+    for (const answer of answers) await answer('CLIENT_TIMED_OUT')
+    expect(textsOf('.unsaved-change')).toHaveLength(2)
+    await click('.unsaved-change button', 'Try again')
+    await click('.unsaved-change button', 'Try again')
+    expect([stored(), textsOf('.unsaved-change')]).toEqual([['Ann 1', 'Ben 2', undefined], []])
   })
 
   it('undoes no earlier change in place of an edit that then fails', async () => {
@@ -232,11 +235,11 @@ describe('a table with more rows than are listed', () => {
     expect(screen.get<HTMLElement>('.lines').element.style.height).toBe(`${regionPx + 101 * rowPx}px`)
   })
 
-  it('does not type over the last listed row while the next one is being read', async () => {
+  it('keeps what is typed while the next row is being read as unsaved', async () => {
     delay('keyspace.page')
-    await press('Ctrl+ArrowDown', '1', 'Enter', '2', 'Enter', 'Delete')
+    await press('Ctrl+ArrowDown', '1', 'Enter', '2', 'Enter', '3', 'Delete')
     expect([field().exists(), stored()[99]]).toEqual([false, 'N 1'])
-    expect(notice.value).toMatchObject({ text: expect.stringContaining('next row') as unknown })
+    expect(screen.get<HTMLTextAreaElement>('.unsaved-change textarea').element.value).toBe('2\n3')
   })
 })
 

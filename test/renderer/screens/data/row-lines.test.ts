@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { rangesInRegions } from '#renderer/parts/tables/key-ranges'
-import type { RegionRows } from '#renderer/parts/tables/rows-store'
+import type { RegionRows } from '#renderer/parts/tables/region-rows'
 import { countRows } from '#renderer/screens/data/rows/row-lines'
 import { tokenizeJson } from '#renderer/screens/data/values/json-tokens'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
@@ -9,7 +9,7 @@ const regionRows = (regionId: number, rows: number, isRead: boolean): RegionRows
   regionId,
   range: {},
   rows: Array.from({ length: rows }, (_, at) => pair(regionId, `k${at}`, 'v')),
-  next: isRead ? undefined : keyBytes(regionId, 'next'),
+  gaps: isRead ? [] : [{ start: keyBytes(regionId, 'next') }],
   error: undefined,
 })
 

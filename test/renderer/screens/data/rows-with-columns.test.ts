@@ -1,7 +1,6 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
-import { text } from '#renderer/locales/text'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -9,7 +8,7 @@ import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-ap
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
-import { column, detail, table } from './some-tables'
+import { column, detailWithColumns, table } from './some-tables'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 
@@ -29,7 +28,7 @@ beforeEach(() => {
   keyspace.tables.set(1, { tableId: 1, name: 't1', columns, schemaVersion: 1, timeZone: 'UTC', isSortedAsText: false })
   const typed = () => ({ ...table(1), rowFormat: 'columns' as const, source })
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [typed()] }])
-  api.answers.set('tables.detail', () => ({ ...detail(1), table: typed(), columns }))
+  api.answers.set('tables.detail', () => detailWithColumns(typed(), columns))
 })
 
 async function open(address: string): Promise<void> {
@@ -166,6 +165,14 @@ describe('changing rows with columns', () => {
     expect(field('id')?.text()).toContain('Enter a whole number of at most 64 bits.')
   })
 
+  it('keeps the NULL button out of the way of Tab, and has a shortcut for it', async () => {
+    await open('/data/1')
+    await run('data.add')
+    expect(field('item')?.get('button').attributes('tabindex')).toBe('-1')
+    await input('item')?.trigger('keydown', { key: 'L', code: 'KeyL', ctrlKey: true, shiftKey: true })
+    expect(field('item')?.get('button').attributes('aria-pressed')).toBe('false')
+  })
+
   it('distinguishes an empty text from null', async () => {
     await open('/data/1')
     await run('data.add')
@@ -230,23 +237,23 @@ describe('changing rows with columns', () => {
     await input('item')?.setValue('a chair')
     keyspace.addRow(1, 'a lamp', 7n, true)
     await submit()
-    expect(aside().get('.conflict').text()).toMatch(/paid\s*Stored\s*true$/)
-    await submit()
+    expect(screen.get('.unsaved-change').text()).toMatch(/a chair.*paid\s*Stored\s*true$/s)
+    await screen.get('.unsaved-change button').trigger('click')
+    await flushPromises()
     expect(keyspace.at(key)?.row?.cells).toEqual(['a chair', 7n, true])
   })
 
   it('offers both times if the clocks repeated a local time', async () => {
-    const advice = text('tableErrors.needs.repeatedTime', {
-      first: '2024-11-03 01:30-04:00',
-      second: '2024-11-03 01:30-05:00',
-    })
-    await open(address(keyspace.addRow(1, 'a lamp', 7n, false)))
-    await run('data.edit')
-    api.answers.set('keyspace.encodeRow', () => {
-      throw apiError({ code: 'INVALID_ARGUMENT', message: 'Twice.', details: { column: 0, name: 'item' }, advice })
-    })
+    const times = [column('id', 'BIGINT', 0), column('item', 'TIMESTAMP')]
+    const { newRows, ...typedDetail } = detailWithColumns({ ...table(1), rowFormat: 'columns' }, times)
+    const rowTable = { ...newRows?.rowTable, timeZone: 'America/New_York' }
+    api.answers.set('tables.detail', () => ({ ...typedDetail, newRows: { ...newRows, rowTable } }))
+    await open('/data/1')
+    await run('data.add')
+    await input('id')?.setValue('1')
+    await input('item')?.setValue('2024-11-03 01:30')
     await submit()
-    expect(field('item')?.text()).toContain('2024-11-03 01:30-04:00\n2024-11-03 01:30-05:00')
+    expect(field('item')?.text()).toMatch(/2024-11-03 01:30\S*-04:00\n2024-11-03 01:30\S*-05:00/)
   })
 
   it('is impossible in tables of the SQL layer, which the screen explains', async () => {

@@ -1,5 +1,5 @@
 import { parseSqlType, type RowColumn } from '#database/model/rows/row-columns'
-import { segment } from '#test/renderer/support/key-views'
+import { keyBytes, segment } from '#test/renderer/support/key-views'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
 
 export const table = (tableId: number, name = `t${tableId}`): TableNode => ({
@@ -38,10 +38,25 @@ export const detail = (tableId: number): TableDetail => ({
     userRange: at === 0 ? { from: '', to: 'm' } : { from: 'm', to: '' },
     isTransactional: false,
   })),
+  newRows: { tableId, prefixes: [keyBytes(tableId * 100, '')], boundaries: [], codecVersion: 1, rowTable: undefined },
   sizeBytes: 2048,
   keyCount: 105,
   isTransactional: false,
   json: '{"name":"users"}',
+})
+
+/** Table 1 with these columns. */
+export const detailWithColumns = (node: TableNode, columns: readonly RowColumn[]): TableDetail => ({
+  ...detail(1),
+  table: node,
+  columns,
+  newRows: {
+    tableId: 1,
+    prefixes: [keyBytes(100, '')],
+    boundaries: [],
+    codecVersion: 1,
+    rowTable: { tableId: 1, name: 't1', columns, schemaVersion: 1, timeZone: 'UTC', isSortedAsText: false },
+  },
 })
 
 export const column = (name: string, type: string, keyPosition?: number): RowColumn => ({

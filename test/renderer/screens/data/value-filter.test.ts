@@ -85,6 +85,8 @@ it('filters by the column whose heading was clicked, and keeps the filter in the
   await flushPromises()
   expect(api.router.currentRoute.value.query['where']).toBe('value = Ulm')
   expect([keys(), status()]).toEqual([['ada', 'eve'], 'Done: 2 matches, 3 rows read.'])
+  await input.setValue('Rome')
+  expect(status()).toBe('These conditions are not applied yet.')
   await click('Remove filter')
   expect([keys(), api.router.currentRoute.value.fullPath]).toEqual([['ada', 'bob', 'eve'], '/data/1'])
 })

@@ -105,6 +105,22 @@ describe('the rows of a vector table', () => {
     expect(query()).toEqual({ id: '4' })
   })
 
+  it('are added one after the other while the first save waits', async () => {
+    await open('/data/1')
+    const deliver = api.delayNextResponse('vectors.put')
+    for (const numbers of ['1 2 3', '4 5 6']) {
+      await press('Add row')
+      await screen.get('form textarea').setValue(numbers)
+      await submit()
+    }
+    deliver()
+    await flushPromises()
+    expect(asked['vectors.put']).toMatchObject([
+      { id: 4n, values: [1, 2, 3] },
+      { id: 5n, values: [4, 5, 6] },
+    ])
+  })
+
   it('are written step by step, in the form that Live links to', async () => {
     answer('vectors.watchPut', { traceId: 'a1' })
     await open('/data/1?add')
@@ -175,7 +191,8 @@ describe('the rows of a vector table', () => {
     await open('/data/1?id=1')
     answer('vectors.row', { row })
     await editCell('aliceblue', 'mine')
-    expect([asked['vectors.put'], notice.value]).toMatchObject([undefined, { error: { code: 'CLIENT_CONFLICT' } }])
+    expect(asked['vectors.put']).toBeUndefined()
+    expect(screen.get('.unsaved-change').text()).toMatch(/mine.*Another client has changed/s)
   })
 
   it.each([
@@ -188,7 +205,7 @@ describe('the rows of a vector table', () => {
     answer('vectors.row', { row: { ...rows[0], ...change } })
     await submit()
     expect(asked['vectors.put']).toBeUndefined()
-    expect(screen.get('form').text()).toContain('Another client has changed')
+    expect(screen.get('.unsaved-change').text()).toContain('Another client has changed')
   })
 
   it('can be saved twice in the form if the store converts a value', async () => {

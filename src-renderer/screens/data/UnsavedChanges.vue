@@ -1,0 +1,69 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
+import ActionButton from '#renderer/ui/ActionButton.vue'
+import { usePendingChanges, type PendingChange } from './pending-changes'
+import WriteConflictNote from './rows/WriteConflictNote.vue'
+
+/** Lists the changes that have failed. It never takes the focus, because the user may be typing elsewhere. */
+const { tableId } = defineProps<{
+  /** The open table, or undefined for the list of all keys. */
+  tableId: number | undefined
+}>()
+const emit = defineEmits<{ decided: [] }>()
+
+const { t } = useClusterI18n()
+const pending = usePendingChanges()
+const isOfTable = ({ table, rows }: PendingChange) =>
+  tableId === undefined || table === tableId || rows.some(({ key }) => key.tableId === tableId)
+const failures = computed(() =>
+  pending.failed.filter(isOfTable).flatMap((change) => (change.failure ? { change, ...change.failure } : [])),
+)
+
+function decide(change: PendingChange, retry?: () => void): void {
+  pending.discard(change)
+  retry?.()
+  emit('decided')
+}
+</script>
+
+<template>
+  <section v-if="failures.length > 0" class="scroll rigid stack gap-2 small" :aria-label="t('data.grid.unsaved')">
+    <div
+      v-for="{ change, title, values, error, conflict, strayText, retry } in failures"
+      :key="change.id"
+      class="unsaved-change stack gap-2 one-column"
+      role="alert"
+    >
+      <div class="row wrap gap-2">
+        <strong>{{ title }}</strong>
+        <code class="grow one-line copyable">{{ values === undefined ? '' : `= ${values}` }}</code>
+        <ActionButton v-if="retry" @click="decide(change, retry)">{{
+          t(conflict ? `data.form.conflict.${conflict.kind}Anyway` : 'action.retry')
+        }}</ActionButton>
+        <ActionButton @click="decide(change)">{{ t('unsaved.discard') }}</ActionButton>
+      </div>
+      <p v-if="error" class="alarm">{{ errorMessageOf(t, error) }}</p>
+      <WriteConflictNote v-if="conflict" :conflict />
+      <template v-if="strayText !== undefined">
+        <p class="alarm">{{ t('data.grid.strayWhy') }}</p>
+        <textarea class="control mono" readonly aria-live="off" :aria-label="title" :value="strayText" />
+      </template>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+section {
+  max-height: 40%;
+  padding: var(--space-2) 0;
+  border-top: 1px solid var(--color-alarm-line);
+}
+
+textarea.control {
+  height: 72px;
+  padding: var(--space-1) var(--space-2);
+  resize: none;
+}
+</style>

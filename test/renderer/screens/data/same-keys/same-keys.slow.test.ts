@@ -1,0 +1,213 @@
+// The same keys give the same table, however slow the cluster is. A seed chooses what a user does on Data. That runs once on
+// a cluster that answers before each next key, and once with late answers, elections, splits and refreshes.
+
+import { flushPromises } from '@vue/test-utils'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
+import { noBytes } from '#base/bytes/bytes'
+import { bytesToHex } from '#base/bytes/hex'
+import type { Random } from '#base/env/random'
+import { SeededRandom } from '#base/env/seeded-random'
+import { keyName } from '#renderer/parts/tables/key-ranges'
+import { runCommand } from '#renderer/services/commands/run-command'
+import { discardQuestion } from '#renderer/ui/fields/unsaved-input'
+import { ProgramProcess } from '#test/renderer/claims/live/program-process'
+import { firstSeed, isThorough } from '#test/support/thorough'
+import { DataPage } from './data-page'
+import { pasteText, pressKey } from './keyboard'
+
+const ROWS = 460
+/** The first row of the second region. The user begins there, so most rows above are not listed. */
+const MIDDLE = 230
+const GESTURES = 16
+const seeds = Array.from({ length: isThorough ? 60 : 6 }, (_, index) => firstSeed + index)
+
+type Step = string | { readonly paste: string } | { readonly linkTo: string } | { readonly clickColumn: number }
+
+/** Steps that leave the focus in the grid. `texts` occur in no other gesture. */
+interface Gesture {
+  readonly steps: readonly Step[]
+  readonly texts?: readonly string[]
+}
+
+const rowName = (number: number) => `k${String(number).padStart(3, '0')}`
+const pick = <Item>(random: Random, items: readonly Item[]) => items[random.integer(0, items.length - 1)] as Item
+
+function planGestures(random: Random, hasColumns: boolean): Gesture[] {
+  return Array.from({ length: GESTURES }, (_, number): Gesture => {
+    const [text, other] = [`${pick(random, ['v', 'e', 'n', '?'])}${number} it`, `w${number}.`]
+    const key = `${rowName(pick(random, [MIDDLE + 3, MIDDLE + 4, MIDDLE + 6, 150, 1, ROWS]))}-${number}`
+    const fields = hasColumns ? [text, other] : [text]
+    const typing = { steps: [...text.split(''), pick(random, ['Enter', 'ArrowDown', 'ArrowUp'])], texts: [text] }
+    const adding = {
+      steps: ['Ctrl+i', ...key.split(''), ...fields.flatMap((field) => ['Tab', ...field.split('')]), 'Enter'],
+      texts: fields,
+    }
+    return pick(random, [
+      typing,
+      typing,
+      typing,
+      typing,
+      adding,
+      adding,
+      { steps: ['Ctrl+e', ...other.split(''), 'Enter'], texts: [other] },
+      { steps: [{ paste: other }], texts: [other] },
+      { steps: Array.from({ length: random.integer(1, 3) }, () => pick(random, ['ArrowUp', 'ArrowDown', 'PageDown'])) },
+      { steps: ['Ctrl+z', 'ArrowDown'] },
+      { steps: ['Shift+ ', 'Delete', 'ArrowDown', 'End'] },
+      { steps: [{ linkTo: rowName(pick(random, [MIDDLE + 4, 149, 400])) }, 'ArrowDown'] },
+      { steps: [{ clickColumn: hasColumns ? random.integer(2, 3) : 2 }] },
+    ])
+  })
+}
+
+let program: ProgramProcess
+beforeAll(() => {
+  program = new ProgramProcess()
+  ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
+  // The test's DOM has no layout, and the grid draws only the rows to which it has scrolled.
+  vi.spyOn(Element.prototype, 'scrollHeight', 'get').mockReturnValue(1e6)
+  vi.spyOn(Element.prototype, 'scrollTo').mockImplementation(function (this: Element, options: unknown) {
+    this.scrollTop = (options as ScrollToOptions).top ?? this.scrollTop
+    queueMicrotask(() => this.dispatchEvent(new Event('scroll')))
+  })
+})
+afterAll(async () => {
+  vi.restoreAllMocks()
+  await program.close()
+})
+
+const all = (selector: string) => [...document.querySelectorAll<HTMLElement>(selector)]
+const unsavedText = () => all('.unsaved-change').reduce((joined, { textContent }) => `${joined}\n${textContent}`, '')
+
+function click(element: HTMLElement | null | undefined): void {
+  element?.closest<HTMLElement>('[tabindex]')?.focus()
+  element?.click()
+}
+
+async function createTable(page: DataPage, hasColumns: boolean) {
+  const { tables, keyspace, regions } = page.api
+  const columns = ['id', 'a', 'b'].map((name) => ({ name, sqlType: 'VARCHAR' }))
+  await page.run(tables.create.mutate({ name: 't', replicas: 3, ...(hasColumns && { columns, keyColumns: ['id'] }) }))
+  await page.wait(4_000)
+  const tableId = (await page.run(tables.jobs.query()))[0]?.tableId ?? 0
+  const cellsOf = (number: number) => [rowName(number), 'old', ...(hasColumns ? ['old'] : [])]
+  const rows = Array.from({ length: ROWS }, (_, number) => ({ line: number + 1, cells: cellsOf(number) }))
+  await page.run(keyspace.importRows.mutate({ tableId, rows, importId: 'rows', replaces: false, isDry: false }))
+  const segments = async () => (await keyspace.line.query({ tableId })).segments
+  const regionId = (await page.run(segments()))[0]?.regionId ?? 0
+  await page.run(regions.split.mutate({ regionId, key: rowName(MIDDLE) }))
+  await page.wait(8_000)
+  expect(await page.run(segments())).toHaveLength(2)
+
+  async function read() {
+    const everything = { from: noBytes, rangeStart: noBytes, rangeEnd: noBytes, limit: 1000 }
+    const { pairs } = await page.run(keyspace.page.query(everything))
+    const textOf = ({ row, value }: (typeof pairs)[number]) =>
+      row ? JSON.stringify(row.cells.slice(1)) : new TextDecoder().decode(value)
+    return new Map(pairs.map((pair) => [keyName(pair.key), { text: textOf(pair), hex: bytesToHex(pair.key.bytes) }]))
+  }
+  return { tableId, regionId, segments, read }
+}
+
+/** Returns a function that may start a fault. It never waits, so the user types through the fault. */
+function faultsOf(page: DataPage, table: Awaited<ReturnType<typeof createTable>>, random: Random, log: string[]) {
+  const { nodes, regions } = page.api
+  let isStoreDown = false
+  async function killLeader(): Promise<void> {
+    if (isStoreDown) return
+    isStoreDown = true
+    const nodeId = (await table.segments()).at(-1)?.leaderStoreId
+    if (nodeId !== undefined) {
+      await nodes.kill.mutate({ nodeId })
+      setTimeout(() => void nodes.start.mutate({ nodeId }).then(() => (isStoreDown = false)), 8_000)
+    }
+  }
+  const split = () => regions.split.mutate({ regionId: table.regionId, key: rowName(MIDDLE + random.integer(1, 20)) })
+  async function visitAnotherScreen(): Promise<void> {
+    // A hidden screen loses the focus, which the user then has to give back.
+    const focused = document.activeElement as HTMLElement
+    for (const isShown of [false, true]) {
+      page.isDataShown.value = isShown
+      await flushPromises()
+    }
+    focused.focus()
+  }
+  const faults = {
+    'kill the leader': () => void killLeader(),
+    split: () => void split().catch(() => undefined),
+    refresh: () => runCommand('data.reload'),
+    'visit another screen': visitAnotherScreen,
+  }
+  return async () => {
+    if (!random.chance(0.4)) return
+    const [name, start] = pick(random, Object.entries(faults))
+    log.push(`(${name})`)
+    await start()
+  }
+}
+
+/**
+ * Plays gestures, and returns the table and the unsaved changes at the end. It stops early if Data has kept a typed text
+ * because it could not know its row: a user would then look at the screen.
+ * @param slowness chooses the delays and faults. Without it, the cluster answers before each next key.
+ */
+async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?: Random) {
+  const page = new DataPage(program)
+  const log: string[] = []
+  try {
+    await page.open()
+    const table = await createTable(page, hasColumns)
+    const firstRows = await table.read()
+    await page.show(`/data/${table.tableId}`)
+    click(all('[role=toolbar] button').at(-1))
+    const start = () => all('.row-list .key').find(({ textContent }) => textContent === rowName(MIDDLE + 2))
+    await page.until(() => start() !== undefined)
+    click(start()?.nextElementSibling as HTMLElement)
+    await page.wait(1_000)
+    const mayStartFault = slowness && faultsOf(page, table, slowness, log)
+    if (slowness) page.delayMs = () => pick(slowness, [0, 0, 100, 900])
+    let played = 0
+    for (const { steps, texts = [] } of gestures) {
+      await mayStartFault?.()
+      log.push(
+        steps.map((step) => (typeof step === 'string' && step.length === 1 ? step : JSON.stringify(step))).join(''),
+      )
+      for (const step of steps) {
+        if (typeof step === 'string') pressKey(step)
+        else if ('paste' in step) pasteText(step.paste)
+        else if ('linkTo' in step) {
+          await page.router.replace({ query: { key: firstRows.get(step.linkTo)?.hex } })
+          await page.wait(4_000)
+        } else click(all(`.row-list [aria-selected=true] [aria-colindex="${step.clickColumn}"]`)[0])
+        await (slowness ? flushPromises().then(() => page.wait(30)) : page.settle())
+      }
+      if (all('.unsaved-change textarea').length > 0) break
+      played += 1
+      if (slowness || texts.length === 0) continue
+      const stored = [...(await table.read()).values()].map(({ text }) => text).join()
+      for (const text of texts) expect(stored.includes(text), `${text} is stored after:\n${log.join('\n')}`).toBe(true)
+    }
+    page.delayMs = () => 0
+    await page.wait(1_000)
+    await page.settle()
+    const keptText = (all('.unsaved-change textarea')[0] as HTMLTextAreaElement | undefined)?.value
+    return { rows: await table.read(), unsaved: unsavedText(), keptText, played, log }
+  } finally {
+    discardQuestion.value?.answer(true)
+    page.close()
+  }
+}
+
+it.each(seeds)('gives the same table on a slow cluster, or shows the difference as unsaved: seed %i', async (seed) => {
+  const random = new SeededRandom(seed)
+  const hasColumns = seed % 2 === 0
+  const gestures = planGestures(random.fork('user'), hasColumns)
+  const slow = await play(gestures, hasColumns, random.fork('cluster'))
+  const quick = await play(gestures.slice(0, slow.played), hasColumns)
+  const differences = [...new Set([...quick.rows.keys(), ...slow.rows.keys()])]
+    .map((key) => ({ key, quick: quick.rows.get(key)?.text, slow: slow.rows.get(key)?.text }))
+    .filter((row) => row.quick !== row.slow && !slow.unsaved.includes(row.key))
+  const story = slow.log.join('\n')
+  expect(differences, story).toEqual([])
+  if (slow.keptText !== undefined) expect(slow.keptText, story).toContain(gestures[slow.played]?.texts?.[0] ?? '')
+})
