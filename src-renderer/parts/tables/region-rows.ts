@@ -62,13 +62,12 @@ export const without = (spans: readonly KeySpan[], removed: KeySpan): KeySpan[] 
 /** Returns the keys of a region that a list has read, even if it had other regions then. */
 export function readSpansIn(list: readonly RegionRows[], region: RegionRange): KeySpan[] {
   const own = spanOf(region)
-  const spans: KeySpan[] = []
-  for (const old of list.filter(({ range }) => rangesOverlap(range, own))) {
+  const overlapping = list.filter(({ range }) => rangesOverlap(range, own))
+  return overlapping.flatMap((old) => {
     const { start, end } = spanOf(old)
     const endsFirst = end !== undefined && rangeContains(own, end)
-    spans.push(...old.gaps.reduce(without, [{ start: largerKey(start, own.start), end: endsFirst ? end : own.end }]))
-  }
-  return spans
+    return old.gaps.reduce(without, [{ start: largerKey(start, own.start), end: endsFirst ? end : own.end }])
+  })
 }
 
 /** Returns the number of rows before a key. An undefined key is after all rows. */

@@ -6,7 +6,7 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import { usePendingChanges, type PendingChange } from './pending-changes'
 import WriteConflictNote from './rows/WriteConflictNote.vue'
 
-/** Lists the changes that have failed. It never takes the focus, because the user may be typing elsewhere. */
+/** Lists the changes that have failed, the latest first. It never takes the focus, because the user may be typing elsewhere. */
 const { tableId } = defineProps<{
   /** The open table, or undefined for the list of all keys. */
   tableId: number | undefined
@@ -18,7 +18,10 @@ const pending = usePendingChanges()
 const isOfTable = ({ table, rows }: PendingChange) =>
   tableId === undefined || table === tableId || rows.some(({ key }) => key.tableId === tableId)
 const failures = computed(() =>
-  pending.failed.filter(isOfTable).flatMap((change) => (change.failure ? { change, ...change.failure } : [])),
+  pending.failed
+    .filter(isOfTable)
+    .toReversed()
+    .flatMap((change) => (change.failure ? { change, ...change.failure } : [])),
 )
 
 function decide(change: PendingChange, retry?: () => void): void {
@@ -31,7 +34,7 @@ function decide(change: PendingChange, retry?: () => void): void {
 <template>
   <section v-if="failures.length > 0" class="scroll rigid stack gap-2 small" :aria-label="t('data.grid.unsaved')">
     <div
-      v-for="{ change, title, values, error, conflict, strayText, retry } in failures"
+      v-for="{ change, title, values, error, conflict, warning, strayText, retry } in failures"
       :key="change.id"
       class="unsaved-change stack gap-2 one-column"
       role="alert"
@@ -40,11 +43,18 @@ function decide(change: PendingChange, retry?: () => void): void {
         <strong>{{ title }}</strong>
         <code class="grow one-line copyable">{{ values === undefined ? '' : `= ${values}` }}</code>
         <ActionButton v-if="retry" @click="decide(change, retry)">{{
-          t(conflict ? `data.form.conflict.${conflict.kind}Anyway` : 'action.retry')
+          t(
+            conflict
+              ? `data.form.conflict.${conflict.kind}Anyway`
+              : warning
+                ? 'data.form.conflict.changedAnyway'
+                : 'action.retry',
+          )
         }}</ActionButton>
         <ActionButton @click="decide(change)">{{ t('unsaved.discard') }}</ActionButton>
       </div>
       <p v-if="error" class="alarm">{{ errorMessageOf(t, error) }}</p>
+      <p v-if="warning" class="alarm">{{ warning }}</p>
       <WriteConflictNote v-if="conflict" :conflict />
       <template v-if="strayText !== undefined">
         <p class="alarm">{{ t('data.grid.strayWhy') }}</p>

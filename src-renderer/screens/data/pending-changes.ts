@@ -37,6 +37,8 @@ export interface ChangeFailure {
   readonly values?: string
   readonly error?: SerializedSandboxError
   readonly conflict?: WriteConflict
+  /** Says what the change would lose, for which it needs the user's consent. */
+  readonly warning?: string
   /** The text that the user has typed while the cursor's row was not listed. */
   readonly strayText?: string
   /** Makes the change again. After a conflict, it overwrites the stored value. */

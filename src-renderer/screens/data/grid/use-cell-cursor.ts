@@ -28,7 +28,7 @@ interface CursorOptions {
   readonly select: (rows: MarkedRows) => void
   /** Selects the rows of a drag, and resolves when that is done or refused. */
   readonly onDragEnd: (rows: MarkedRows) => Promise<void>
-  /** Receives the index of the line that a key has reached, or -1 if only the column has changed. */
+  /** Receives the index of the line that a key has reached, or -1 if the cursor has stayed in its row. */
   readonly onMove: (index: number) => void
   readonly onOpen: () => void
   readonly onDoubleClick: (index: number, place: number) => void

@@ -75,7 +75,7 @@ export function useCellEdit(
     const isTyped = typed !== undefined
     // The list may have cut the value in the middle of a character.
     const field = fieldOf({ value: isShortened ? truncateUtf8(value, value.length - 1) : value, row }, column)
-    if (field === undefined || (isShortened && valueBytes > MAX_EDITED_BYTES && (isTyped || row === undefined))) {
+    if (field === undefined || (isShortened && valueBytes > MAX_EDITED_BYTES)) {
       // The form would lose the first character, and take only the next ones.
       return isTyped ? refuse(t('data.grid.needsForm')) : void runCommand('data.edit')
     }

@@ -1,5 +1,4 @@
 import Papa from 'papaparse'
-import { onScopeDispose, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { unmarkText } from '#base/strings/spreadsheet-text'
 import { bytesOfEscapedText, decodeText } from '#base/strings/visible-text'
@@ -65,13 +64,6 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, c
   const client = useApiClient()
   const rowStore = useRowStore()
   const { reportRowLosses } = useLossNotice()
-  /** A write that waits for the user's consent, because it would remove a time to live. The editor and the form say that in a note. */
-  const expiryQuestion = shallowRef<{ readonly title: string; readonly answer: (isConfirmed: boolean) => void }>()
-  let isMounted = true
-  onScopeDispose(() => {
-    isMounted = false
-    expiryQuestion.value?.answer(false)
-  })
   function refuse(title: string, reason: string): false {
     notice.value = { kind: 'reason', title, text: reason }
     return false
@@ -99,8 +91,11 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, c
     return { before, value: (await client.keyspace.encodeRow.query(request)).value }
   }
 
-  /** Queues the write of a block, whose cells are pending until then. */
-  function write(title: string, target: FillTarget, block: CellBlock): void {
+  /**
+   * Queues the write of a block, whose cells are pending until then.
+   * @param mayLoseExpiry whether the user has agreed that the rows lose their time to live
+   */
+  function write(title: string, target: FillTarget, block: CellBlock, mayLoseExpiry = false): void {
     const { columns } = target
     const definitions = table()?.columns
     const cells = block.map((texts) => cellsOf(columns, texts))
@@ -132,22 +127,18 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, c
         const fits = (await isBound) && (rows.length === block.length || refuse(title, t('data.grid.doesNotFit')))
         if (!fits) return []
         queued.pending.rows = marks
-        if ((await isExpiryUnknown(rows.map(({ pair }) => pair))) && !(await askAboutExpiry(title))) return []
+        if (!mayLoseExpiry && (await isExpiryUnknown(rows.map(({ pair }) => pair)))) {
+          queued.fail({ title, warning: t('data.changeLosesExpiry'), retry: () => write(title, target, block, true) })
+          return []
+        }
         const changedRows = await changes.overwrite(queued, rows)
         if (changedRows.length === rows.length) reportRowLosses(definitions ?? [], cells)
         return changedRows
       } catch (thrown) {
-        queued.fail({ title, error: toApiError(thrown), retry: () => write(title, target, block) })
+        queued.fail({ title, error: toApiError(thrown), retry: () => write(title, target, block, mayLoseExpiry) })
         return []
       }
     })
-  }
-
-  async function askAboutExpiry(title: string): Promise<boolean> {
-    if (!isMounted) return refuse(title, t('data.changeLosesExpiry'))
-    const isConfirmed = await new Promise<boolean>((answer) => (expiryQuestion.value = { title, answer }))
-    expiryQuestion.value = undefined
-    return isConfirmed
   }
 
   async function isExpiryUnknown(pairs: readonly PairView[]): Promise<boolean> {
@@ -175,5 +166,5 @@ export function useCellFill(table: () => RowTable | undefined, edit: CellEdit, c
     else refuse(title, reason)
   }
 
-  return { paste, clear, expiryQuestion }
+  return { paste, clear }
 }

@@ -108,7 +108,7 @@ const { highlightedRows, activeIndex, activePlace, selectedPlaces, pointer, ...c
   pageSize,
   select: (rows) => emit('select', rows),
   onDragEnd: (rows) => selection.select(rows),
-  onMove: (index) => reveal(index),
+  onMove: (index) => reveal(index < 0 ? activeIndex.value : index),
   onOpen: () => emit('open'),
   onDoubleClick: (index, place) => void editCell(index, place),
 })

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { Ellipsis, Funnel, ListFilter, Plus } from '@lucide/vue'
-import { computed, nextTick, useTemplateRef, watch } from 'vue'
+import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { columnTypeOf, isVisibleColumn } from '#database/model/rows/row-columns'
 import { isSqlKey } from '#renderer/parts/tables/key-ranges'
@@ -16,7 +16,6 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import { formatList } from '#renderer/ui/format'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import ContextMenu from '#renderer/ui/overlays/ContextMenu.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
@@ -276,15 +275,6 @@ defineExpose({
     />
   </template>
   <UnsavedChanges :table-id="node?.tableId" @decided="rowList?.focus()" />
-  <ConfirmDialog
-    v-if="fill.expiryQuestion.value"
-    :open="true"
-    :title="fill.expiryQuestion.value.title"
-    :text="t('data.changeLosesExpiry')"
-    :confirm-label="fill.expiryQuestion.value.title"
-    @update:open="nextTick(() => fill.expiryQuestion.value?.answer(false))"
-    @confirm="fill.expiryQuestion.value.answer(true)"
-  />
 </template>
 
 <style scoped>

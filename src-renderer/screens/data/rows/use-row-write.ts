@@ -38,7 +38,10 @@ export interface RowWrite {
   readonly onTrace?: ((trace: string) => Promise<void>) | undefined
 }
 
-type Outcome = { readonly change?: RowChange; readonly failure?: Omit<ChangeFailure, 'title'> }
+interface Outcome {
+  readonly change?: RowChange
+  readonly failure?: Omit<ChangeFailure, 'title'>
+}
 
 const previewOf = (value: Cell) => (value instanceof Uint8Array ? previewOfValue(value) : previewOfCell(value))
 const valuesOf = ({ columns = [], cells }: RowWrite) =>

@@ -393,12 +393,12 @@ describe('pasting', () => {
   it('asks first if the rows would lose their time to live', async () => {
     keyspace.expiries.set(bytesToHex(lamp), undefined)
     for (const [answer, item] of [
-      ['Cancel', 'lamp'],
-      ['Paste', 'a'],
+      ['Discard', 'lamp'],
+      ['Save mine', 'a'],
     ]) {
       await paste('a')
-      expect(document.querySelector('[role=dialog]')?.textContent).toContain('never expire')
-      const buttons = [...document.querySelectorAll<HTMLElement>('[role=dialog] button')]
+      expect(screen.get('.unsaved-change').text()).toContain('never expire')
+      const buttons = [...document.querySelectorAll<HTMLElement>('.unsaved-change button')]
       buttons.find((button) => button.textContent.trim() === answer)?.click()
       await flushPromises()
       expect(stored()?.[1]).toBe(item)

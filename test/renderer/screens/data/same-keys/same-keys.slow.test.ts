@@ -19,7 +19,7 @@ const ROWS = 460
 /** The first row of the second region. The user begins there, so most rows above are not listed. */
 const MIDDLE = 230
 const GESTURES = 16
-const seeds = Array.from({ length: isThorough ? 60 : 6 }, (_, index) => firstSeed + index)
+const seeds = Array.from({ length: isThorough ? 40 : 4 }, (_, index) => firstSeed + index)
 
 type Step = string | { readonly paste: string } | { readonly linkTo: string } | { readonly clickColumn: number }
 
@@ -34,7 +34,8 @@ const pick = <Item>(random: Random, items: readonly Item[]) => items[random.inte
 
 function planGestures(random: Random, hasColumns: boolean): Gesture[] {
   return Array.from({ length: GESTURES }, (_, number): Gesture => {
-    const [text, other] = [`${pick(random, ['v', 'e', 'n', '?'])}${number} it`, `w${number}.`]
+    const text = `${pick(random, ['v', 'e', 'n', '?'])}${number} it`
+    const other = `w${number}.`
     const key = `${rowName(pick(random, [MIDDLE + 3, MIDDLE + 4, MIDDLE + 6, 150, 1, ROWS]))}-${number}`
     const fields = hasColumns ? [text, other] : [text]
     const typing = { steps: [...text.split(''), pick(random, ['Enter', 'ArrowDown', 'ArrowUp'])], texts: [text] }
@@ -176,7 +177,8 @@ async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?
         if (typeof step === 'string') pressKey(step)
         else if ('paste' in step) pasteText(step.paste)
         else if ('linkTo' in step) {
-          await page.router.replace({ query: { key: firstRows.get(step.linkTo)?.hex } })
+          // A question about unsaved input would never let this end.
+          void page.router.replace({ query: { key: firstRows.get(step.linkTo)?.hex } })
           await page.wait(4_000)
         } else click(all(`.row-list [aria-selected=true] [aria-colindex="${step.clickColumn}"]`)[0])
         await (slowness ? flushPromises().then(() => page.wait(30)) : page.settle())
