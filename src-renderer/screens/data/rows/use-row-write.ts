@@ -31,7 +31,7 @@ export interface RowWrite {
   readonly isBlind?: boolean
   /** Whether the user wants to add the row again, which has been deleted. */
   readonly isDeleted?: boolean
-  /** Whether an earlier attempt may have succeeded without an answer. */
+  /** Whether an earlier attempt may have added the row without an answer. */
   readonly isRetry?: boolean
   readonly expiry?: ExpiryOptions
   /** Receives the trace of the write, which then pauses at each stage. */
@@ -99,8 +99,9 @@ export function useRowWrite(changes: RowChanges): (edit: RowWrite) => void {
       return onTrace === undefined ? { change } : {}
     }
     const present = await rowStore.readStoredValue(rawKey(key.bytes))
+    // An earlier attempt can have succeeded without an answer.
     const isWritten = present.value !== undefined && compareBytes(present.value, mine) === 0
-    if (isWritten && edit.isRetry) return isOutdated ? {} : { change }
+    if (isWritten && (!isNew || edit.isRetry)) return isOutdated ? {} : { change }
     const base = present.value ?? seen
     if (base === undefined && !isNew) throw new SandboxError('CLIENT_NOT_FOUND', text('data.noSuchKey'))
     const isDeleted = present.value === undefined
