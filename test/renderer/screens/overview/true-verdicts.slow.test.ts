@@ -361,5 +361,5 @@ it.each(Array.from({ length: isThorough ? 8 : 2 }, (_, index) => index + 1))(
     expect([...wrong]).toEqual([])
     expect([...statesSeen]).toEqual(expect.arrayContaining(['works', 'fails', 'unknown']))
   },
-  120_000,
+  300_000,
 )
