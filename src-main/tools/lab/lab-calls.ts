@@ -11,10 +11,8 @@ import type { BranchRecording, LabPosition, LabRunView } from './lab-view'
 export interface LabNodeRequest {
   readonly position: LabPosition
   readonly address: string
-  /** The service's full name, such as `dingodb.pb.store.StoreService`. */
-  readonly service: string
-  /** The method's name as in the generated code, such as `kvGet`. */
-  readonly method: string
+  /** The method's gRPC path, such as `/dingodb.pb.store.StoreService/KvGet`. */
+  readonly path: string
   readonly request: Uint8Array
   readonly timeoutMs: number | undefined
 }

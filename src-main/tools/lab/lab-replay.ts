@@ -1,4 +1,8 @@
+import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { nodeUnavailable } from '#database/rpc/errors/call-errors'
+import { callRefused } from '#database/rpc/errors/grpc-status'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
+import { text } from '#locales/database/text'
 import {
   reportLeadersWhenInspected,
   readLocallyWhenInspected,
@@ -9,8 +13,12 @@ import type { RunAction } from '../simulation/cluster/run-file'
 import type { RunSettings } from '../simulation/cluster/run-settings'
 import { reportUnhandledRejections } from '../simulation/cluster/simulate-cluster'
 import { namesUserEngine, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
+import type { LabNodeRequest } from './lab-calls'
 import { RunRecorder } from './run-recorder'
 import { ActionJournal } from './story/action-journal'
+
+/** The timeout of an RPC to a simulated node. Its clock is paused, so it answers at once or never. */
+const RPC_TIMEOUT_MS = 1_000
 
 interface ReplayState {
   isStopped: boolean
@@ -149,6 +157,20 @@ export class LabReplay {
     this.#isTainted ||= hasSideEffects || this.#state.hasUserEngine
     if (result === undefined) throw failure
     return result.value
+  }
+
+  /** Sends an encoded RPC while the run's clock is stopped. The node itself knows how to decode the methods that it serves. */
+  async ask({ address, path, request, timeoutMs = RPC_TIMEOUT_MS }: LabNodeRequest): Promise<Uint8Array> {
+    const server = this.replay.cluster.network.findServer(address)
+    if (server === undefined) throw nodeUnavailable(address, path.slice(1), false, text('requestErrors.noNode'))
+    const { method } = server.registry.findUnary(path) ?? {}
+    if (method === undefined)
+      throw callRefused('UNIMPLEMENTED', text('nodeErrors.noMethod', { path }), { method: path.slice(1) })
+    const options = { timeoutMs: Math.min(timeoutMs, RPC_TIMEOUT_MS) }
+    const response = await this.inspect((channels) =>
+      channels.to(address).unary(method, fromBinary(method.input, request), options),
+    )
+    return toBinary(method.output, response)
   }
 
   #isViolated(): boolean {

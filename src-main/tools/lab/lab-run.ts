@@ -23,6 +23,7 @@ import { reportUnhandledRejections, programVersion } from '../simulation/cluster
 import { modulesOfRun, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
 import { formatStatement, parseStatement } from '../simulation/common/statements'
 import { findCause } from './find-cause'
+import type { LabNodeRequest } from './lab-calls'
 import { LabReplay } from './lab-replay'
 import type { BranchRecording, LabPosition, LabRunView } from './lab-view'
 import {
@@ -218,6 +219,11 @@ export class LabRun {
   /** Queries the nodes at a position. @throws SandboxError INVALID_ARGUMENT, and the errors of the query */
   inspect<T>(position: LabPosition, query: (channels: RpcChannels) => Promise<T>): Promise<T> {
     return this.#queue.runInForeground(async () => (await this.#seek(position)).inspect(query))
+  }
+
+  /** Sends an encoded RPC to a node at a position. @throws SandboxError INVALID_ARGUMENT, and the errors of the call */
+  ask(nodeRequest: LabNodeRequest): Promise<Uint8Array> {
+    return this.#queue.runInForeground(async () => (await this.#seek(nodeRequest.position)).ask(nodeRequest))
   }
 
   /** Returns a replay that is paused at a position, and puts the previous position's replay back into the cache. */

@@ -1,40 +1,17 @@
-import { createRegistry, fromBinary, toBinary, type DescMethodUnary, type Registry } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { RemoteCalls, type PostMessage } from '#base/remote-calls'
 import { text } from '#locales/tools/lab-text'
-import { file_dingodb_coordinator } from '#proto/dingodb/coordinator_pb'
-import { file_dingodb_debug } from '#proto/dingodb/debug_pb'
-import { file_dingodb_meta } from '#proto/dingodb/meta_pb'
-import { file_dingodb_node } from '#proto/dingodb/node_pb'
-import { file_dingodb_store } from '#proto/dingodb/store_pb'
-import { file_dingodb_version } from '#proto/dingodb/version_pb'
-import { file_sandbox_inspection } from '#proto/sandbox/inspection_pb'
 import { simulateWithCoverage } from '../simulation/cluster/coverage'
 import { formatRun, parseRun, type SimulationRun } from '../simulation/cluster/run-file'
 import { shrinkRun } from '../simulation/cluster/shrink'
 import { attemptRun, replayDeadlineMs } from '../simulation/cluster/shrink-attempt'
 import { replayRun, type ClusterReport } from '../simulation/cluster/simulate-cluster'
 import { namesUserEngine, type SimulatedEngines } from '../simulation/cluster/simulated-engines'
-import type { LabCalls, LabHostCalls, LabNodeRequest } from './lab-calls'
+import type { LabCalls, LabHostCalls } from './lab-calls'
 import { LabRun } from './lab-run'
 import { storyLines } from './story-lines'
 
-const FILES = [
-  file_dingodb_coordinator,
-  file_dingodb_debug,
-  file_dingodb_meta,
-  file_dingodb_node,
-  file_dingodb_store,
-  file_dingodb_version,
-  file_sandbox_inspection,
-]
-/** The registry is created at its first use, because that builds many descriptors. */
-let serviceRegistry: Registry | undefined
-
 const PROGRESS_INTERVAL_EVENTS = 1_000
-
-/** The timeout of an RPC to a simulated node. Its clock is paused, so it answers at once or never. */
-const RPC_TIMEOUT_MS = 1_000
 
 /**
  * Serves the Lab's calls in a thread of their own. The thread is warm after the first run, so later runs are several
@@ -81,7 +58,7 @@ export function serveLab(post: PostMessage, loadEngines?: () => Promise<Simulate
     },
     text: () => requireRun().text,
     branchText: (branch) => requireRun().branchText(branch),
-    ask,
+    ask: (nodeRequest) => requireRun().ask(nodeRequest),
     async trySeed(seed, events, options) {
       // A planted bug is meant to be the only one.
       const engines = options.bug === undefined ? await givenEngines() : undefined
@@ -125,20 +102,6 @@ export function serveLab(post: PostMessage, loadEngines?: () => Promise<Simulate
       disableStackTraces(engines)
       return attemptRun(candidate, engines)
     },
-  }
-
-  async function ask({ position, address, service, method, request, timeoutMs }: LabNodeRequest): Promise<Uint8Array> {
-    serviceRegistry ??= createRegistry(...FILES)
-    const methodDescriptor = serviceRegistry.getService(service)?.method[method]
-    if (methodDescriptor?.methodKind !== 'unary') {
-      throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.noLabMethod', { service, method }))
-    }
-    const response = await requireRun().inspect(position, (channels) =>
-      channels.to(address).unary(methodDescriptor as DescMethodUnary, fromBinary(methodDescriptor.input, request), {
-        timeoutMs: Math.min(timeoutMs ?? RPC_TIMEOUT_MS, RPC_TIMEOUT_MS),
-      }),
-    )
-    return toBinary(methodDescriptor.output, response)
   }
 
   const host = new RemoteCalls<LabHostCalls>(calls, post)

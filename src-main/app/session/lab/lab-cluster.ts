@@ -8,6 +8,7 @@ import {
   type MessageShape,
 } from '@bufbuild/protobuf'
 import type { Clock, Random } from '#base/env'
+import { methodName } from '#database/rpc/errors/call-errors'
 import type { CallOptions, RpcChannel, RpcChannels } from '#database/rpc/rpc-channel'
 import { PastClient } from '#tools/inspection/cluster-source'
 import type { LabNodeRequest } from '#tools/lab/lab-calls'
@@ -60,8 +61,7 @@ class LabChannels implements RpcChannels {
     const response = await this.#callNode({
       position: this.#position,
       address,
-      service: method.parent.typeName,
-      method: method.localName,
+      path: `/${methodName(method)}`,
       request: toBinary(method.input, create(method.input, request)),
       timeoutMs,
     })

@@ -9,7 +9,6 @@ export const en = {
   runClosed: 'The run was closed.',
   branchRemoved: 'The branch was removed.',
   labClosed: 'The Lab was closed.',
-  noLabMethod: 'The nodes of the Lab have no method {service}.{method}.',
   noLessonStore: 'The region of this lesson has no store "{role}".',
   lessonLine: 'Line {line} of the lesson {lessonId} is invalid: {problem}',
   vectorIds: 'Vector ids must be from 1 to {max}.',

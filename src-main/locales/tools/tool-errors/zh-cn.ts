@@ -11,7 +11,6 @@ export const zhCN: Texts<typeof en> = {
   runClosed: '运行已关闭。',
   branchRemoved: '分支已移除。',
   labClosed: '实验室已关闭。',
-  noLabMethod: '实验室的节点没有方法 {service}.{method}。',
   noLessonStore: '本课的 Region 没有 Store“{role}”。',
   lessonLine: '课程 {lessonId} 的第 {line} 行无效：{problem}',
   vectorIds: '向量 ID 必须在 1 到 {max} 之间。',
