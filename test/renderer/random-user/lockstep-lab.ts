@@ -1,5 +1,5 @@
 import { setImmediate as nextTask } from 'node:timers/promises'
-import { deflateSync, gzipSync } from 'node:zlib'
+import { deflateSync, gunzipSync, gzipSync, inflateSync } from 'node:zlib'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { LabRun } from '#tools/lab/lab-run'
 import type { StartLabThread } from '#tools/lab/lab-thread'
@@ -34,16 +34,20 @@ ReplayQueue.prototype.runInBackground = function (this: ReplayQueue, task) {
   )
 }
 
-// The address of the Lab is compressed. Node does that in other threads, so a run could not be repeated.
-globalThis.CompressionStream = class extends TransformStream<Uint8Array, Uint8Array> {
-  constructor(format: string) {
-    const chunks: Uint8Array[] = []
-    super({
-      transform: (chunk) => void chunks.push(chunk),
-      flush: (output) => output.enqueue((format === 'gzip' ? gzipSync : deflateSync)(Buffer.concat(chunks))),
-    })
+const inlineStream = (gzip: (bytes: Buffer) => Buffer, deflate: (bytes: Buffer) => Buffer) =>
+  class extends TransformStream<Uint8Array, Uint8Array> {
+    constructor(format: string) {
+      const chunks: Uint8Array[] = []
+      super({
+        transform: (chunk) => void chunks.push(chunk),
+        flush: (output) => output.enqueue((format === 'gzip' ? gzip : deflate)(Buffer.concat(chunks))),
+      })
+    }
   }
-} as typeof CompressionStream
+
+// The Lab's address and saved clusters are compressed. Node does that in other threads, so a run could not be repeated.
+globalThis.CompressionStream = inlineStream(gzipSync, deflateSync) as typeof CompressionStream
+globalThis.DecompressionStream = inlineStream(gunzipSync, inflateSync) as typeof DecompressionStream
 
 /** The Lab's thread in this process. It works in real time, so it takes turns with the simulated program. */
 export class LockstepLab {

@@ -1,8 +1,10 @@
+import { setImmediate as nextTask } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { createApi } from '#app/api/api'
 import { transformer } from '#app/api/common/transformer'
 import { EventHub } from '#app/api/events/event-hub'
 import { apiRouter } from '#app/api/router'
+import type { Machine } from '#app/session/machine'
 import type { Sandbox } from '#app/session/open-sandbox'
 import { openSimulatedSandbox } from '../claims/live/simulated-program'
 import { queryOfClosedPart } from './closed-parts'
@@ -27,7 +29,12 @@ function isMutation(path: string): boolean {
 }
 
 /** Opens the program on a simulated cluster, behind the same HTTP handler as in the window. */
-export async function openServedProgram(stores: number, seed: number, report: (finding: Finding) => void) {
+export async function openServedProgram(
+  stores: number,
+  seed: number,
+  report: (finding: Finding) => void,
+  ownParts?: (machine: Machine) => Partial<Machine>,
+) {
   const lab = new LockstepLab()
   const serve = (opened: Sandbox) =>
     createApi({
@@ -39,7 +46,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
     stores,
     seed,
     serve,
-    lab.start,
+    (machine) => ({ startLabThread: lab.start, ...ownParts?.(machine) }),
   )
   const { clock } = simulation
   const parts: ResponsePart[] = []
@@ -99,7 +106,10 @@ export async function openServedProgram(stores: number, seed: number, report: (f
       let isDone = false
       const done = () => (isDone = true)
       work.then(done, done)
-      if (await runUntil(() => isDone, 60_000)) return work
+      for (let turns = 0; turns < 600; turns++) {
+        await Promise.all([lab.takeTurn(), nextTask()])
+        if (await runUntil(() => isDone, 100)) return work
+      }
       throw new Error('The program did not answer within a minute of simulated time.')
     },
     /** Calls procedures without the page, to prepare and to check. */

@@ -30,7 +30,7 @@ export class SimulatedWindow {
   static async open(
     { context, origin }: PageHost,
     program: ServedProgram,
-    setup: Setup,
+    setup: Pick<Setup, 'size'>,
     report: (finding: Finding) => void,
   ) {
     const page = await context.newPage()

@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto'
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
 import { expect } from 'vitest'
 import { SeededRandom } from '#base/env'
-import type { FolderAccess, FolderEntry } from '#base/env/folder-access'
+import type { FolderAccess } from '#base/env/folder-access'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
@@ -14,6 +13,9 @@ import { damageOne, type Files } from '#test/database/raw-engines/support/damage
 import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { openFolders } from '#tools/folders/open-folders'
 import { foldersOf } from '#tools/inspection/cluster-source'
+import { accessTo, readArchive } from './memory-folders'
+
+export { accessTo, readArchive }
 
 export const FIXTURES = join(import.meta.dirname, '..', '..', 'dingodb', 'stopped')
 
@@ -24,18 +26,6 @@ export async function dingoFolders(...names: readonly string[]): Promise<Files> 
   const files: Files = new Map()
   for (const name of names)
     for (const [path, bytes] of await readArchive(join(FIXTURES, `${name}.tar.gz`))) files.set(`${name}/${path}`, bytes)
-  return files
-}
-
-/** Returns the files in a .tar.gz file. */
-export async function readArchive(path: string): Promise<Files> {
-  const files: Files = new Map()
-  const archive = gunzipSync(await readFile(path))
-  const field = (start: number, length: number) => archive.toString('utf8', start, start + length).replace(/\0.*/s, '')
-  for (let at = 0, size; archive[at]; at += 512 + 512 * Math.ceil(size / 512)) {
-    size = parseInt(field(at + 124, 12), 8)
-    if (field(at + 156, 1) === '0') files.set(field(at, 100), archive.subarray(at + 512, at + 512 + size))
-  }
   return files
 }
 
@@ -64,33 +54,6 @@ export async function stateOf(directory: string): Promise<readonly string[]> {
     return `${path} ${stats.mtimeMs} ${createHash('sha256').update(bytes).digest('hex')}`
   }
   return Promise.all(paths.map(describe))
-}
-
-/** Reads files in memory, and adds the path of each read to `reads`. */
-export function accessTo(files: Files, reads: string[] = []): FolderAccess {
-  const entryOf = (bytes?: Uint8Array): FolderEntry => ({
-    isDirectory: !bytes,
-    size: bytes?.length ?? 0,
-    modifiedAtMs: 1,
-  })
-  return {
-    list(directory) {
-      const entries = new Map<string, FolderEntry>()
-      for (const [path, bytes] of files) {
-        if (!path.startsWith(`${directory}/`)) continue
-        const [name = '', below] = path.slice(directory.length + 1).split('/')
-        entries.set(name, entryOf(below === undefined ? bytes : undefined))
-      }
-      return Promise.resolve(entries.size === 0 ? undefined : entries)
-    },
-    read(path, position, length) {
-      reads.push(path)
-      const bytes = files.get(path)
-      if (bytes === undefined) return Promise.reject(new SandboxError('DISK_NOT_FOUND', `${path} does not exist.`))
-      return Promise.resolve({ ...entryOf(bytes), bytes: new Uint8Array(bytes.subarray(position, position + length)) })
-    },
-    isLocked: () => Promise.resolve(false),
-  }
 }
 
 export const open = async (access: FolderAccess, ...paths: readonly string[]): Promise<ClusterClient> =>

@@ -131,12 +131,13 @@ export class SimulatedProgram {
  * During a lesson, `watch.truth` is about the lesson's cluster.
  *
  * @param serve is called before the cluster opens, so that it misses no event
+ * @param ownParts returns parts of the machine in place of the usual ones
  */
 export async function openSimulatedSandbox<Served>(
   stores: number,
   seed: number,
   serve: (sandbox: Sandbox) => Served,
-  startLabThread: Machine['startLabThread'] = () => absentPart(),
+  ownParts: (machine: Machine) => Partial<Machine> = () => ({}),
   hasAddedEngine = false,
   resourceDisk = lessonFiles,
 ) {
@@ -158,8 +159,9 @@ export async function openSimulatedSandbox<Served>(
     lesson.delays.delayMs = delays.delayMs
     return lesson.cluster.host
   }
-  const machine = { ...machineOf(cluster, shown, resourceDisk), openHost, startLabThread }
-  const sandbox: Sandbox = await cluster.run(openSandbox(machine, { userDataDirectory: '/home' }))
+  const machine = { ...machineOf(cluster, shown, resourceDisk), openHost, startLabThread: () => absentPart<never>() }
+  const opening = openSandbox({ ...machine, ...ownParts(machine) }, { userDataDirectory: '/home' })
+  const sandbox: Sandbox = await cluster.run(opening)
   const served = serve(sandbox)
   const where = { kind: 'directory', directory: '/cluster' } as const
   await cluster.run(sandbox.session.open({ where, topology: undefined, engine: 'memory' }))

@@ -1,5 +1,6 @@
 import type { Pinia } from 'pinia'
 import type { App, ComponentPublicInstance } from 'vue'
+import type { Router } from 'vue-router'
 import type { DiagramMessageView } from '#renderer/parts/diagram/diagram-view'
 import type { useLiveStore } from '#renderer/services/live/live-store'
 import type { useLabStore } from '#renderer/services/stores/lab-store'
@@ -8,6 +9,7 @@ import { keysInHex, misplacedLabels, visibleTexts } from './label-checks'
 import { beginLockstep, realFrame, takeTurn, whileLoading } from './lockstep'
 // Reads and operates the page for the random user. This script runs in the built page, before the page's own.
 import { readFacts } from './read-facts'
+import { readView } from './read-view'
 import { UsedTexts, type Translate } from './used-texts'
 
 /** Controls are chosen by the id of their text, so that both languages work, or by a selector, or both. */
@@ -22,6 +24,7 @@ export interface Target {
 const CONTROLS = 'button, a[href], label, summary, [role=menuitem], [role=option], [role=tab]'
 
 let texts: UsedTexts | undefined
+let router: Router | undefined
 let live: ReturnType<typeof useLiveStore> | undefined
 let lab: ReturnType<typeof useLabStore> | undefined
 /** Live and the Lab each have one, and keep it while another screen is shown. */
@@ -31,6 +34,7 @@ const diagrams = new Set<ComponentPublicInstance>()
 function watchApp(event: Event): void {
   const { app, translator } = (event as CustomEvent<{ app: App; translator: { global: { t: Translate } } }>).detail
   texts = new UsedTexts(translator.global)
+  router = app.config.globalProperties.$router
   const pinia: Pinia = app.config.globalProperties.$pinia
   pinia.use(({ store }) => {
     if (store.$id === 'live') live = store as ReturnType<typeof useLiveStore>
@@ -105,6 +109,8 @@ const probe = {
   has: (target: Target) => find(target) !== undefined,
   translate: (id: string) => usedTexts().translate(id),
   address: () => location.hash.slice(1),
+  screenNames: () => [...new Set(router?.getRoutes().flatMap(({ path }) => /^\/(\w+)/.exec(path)?.[1] ?? []))],
+  readView: () => realFrame().then(readView),
   goTo: (address: string) => void (location.hash = address),
 
   /** Returns the label of the control, or undefined if there is none. */
