@@ -1,4 +1,4 @@
-import type { Clock, Disk, NodeSecrets, RemoteAccess } from '#base/env'
+import type { Clock, Disk, RemoteAccess } from '#base/env'
 import { untilAborted } from '#base/env/until-aborted'
 import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import type { InputKind } from '#base/input-limits'
@@ -31,8 +31,8 @@ export interface ConnectionOptions {
   readonly retryUnknown: boolean
   /** The cluster that an earlier command of the same shell has met. */
   readonly identity?: ClusterIdentity
-  /** The secrets of nodes, in place of those that this account has published. */
-  readonly secrets?: Pick<NodeSecrets, 'find'> | undefined
+  /** A file with the secrets of nodes, in place of those that this account has published. */
+  readonly secretFile?: string | undefined
 }
 
 /** A command's access to the outside: terminal, files, network and processes. Tests pass their own. */
@@ -81,7 +81,7 @@ export interface CommandContext extends EngineRunner {
   readStandardInput(kind: InputKind): Promise<Uint8Array>
   /** Yields the lines of standard input as they arrive, until `signal` aborts. */
   readLines(): AsyncIterable<string>
-  /** Imports the client's code and creates a client. The import takes most of the time of a short command. */
+  /** Imports the client's code and creates a client, which the caller closes. The import takes most of the time of a short command. */
   connect(options: ConnectionOptions): Promise<ClusterClient>
   /** The means to connect to remote machines. Without it, SSH is unavailable. */
   readonly access: RemoteAccess | undefined
@@ -106,8 +106,6 @@ export interface CommandContext extends EngineRunner {
   readonly processors: number
   /** A signal that aborts when the process is first interrupted, as by Ctrl+C. */
   readonly signal: AbortSignal
-  /** Whether commands leave clients and tunnels open, as in the shell, which closes them itself. */
-  readonly keepsConnection?: boolean
   /** Whether the command runs in the background of a shell, where Ctrl+C does not reach it. */
   readonly isInBackground?: boolean
   /** The nodes of each cluster, which the shell and the MCP server cache for later commands. */

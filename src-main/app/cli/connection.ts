@@ -12,12 +12,13 @@ import { isText, type Sentences, type TextId, type TextValue } from '#locales/te
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { parseVersionTag } from '#tools/inspection/nodes/node-versions'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
+import { listOptions } from '../options/option-table'
 import { usageError } from '../options/parse-options'
 import { differentClusterError } from '../session/connections/explain-no-contact'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { openSavedFile } from './cluster/saved-file'
 import { commandInterrupted, unlessInterrupted, withHint, type CommandContext, type ConnectionOptions } from './command'
-import { splitList, type ReachOptions } from './options'
+import { secretFileOption, splitList, type ReachOptions } from './options'
 import { withReadableNames } from './output/names-in-errors'
 import { arrivesSoon, probeCoordinators, discoverCoordinators, discoverStores } from './probe-coordinators'
 import { explainMissingRegion } from './rows/byte-arguments'
@@ -61,7 +62,8 @@ function connectionOptions(
   const allRules = [...rules, ...(knownConnection?.addressRules ?? [])]
   const addressMap = new AddressMap(allRules, { coordinators, tunnel })
   const timeoutMs = options.timeout ?? knownConnection?.timeoutMs
-  return { coordinators, addressMap, timeoutMs, retryUnknown: options.has('retry-unknown') }
+  const [secretFile] = listOptions(secretFileOption).flatMap((option) => options.textsOf(option))
+  return { coordinators, addressMap, timeoutMs, retryUnknown: options.has('retry-unknown'), secretFile }
 }
 
 /** The cluster to which a command is connected. */
@@ -228,10 +230,10 @@ async function runWithClient<Result>(
       if (coordinators.length + knownStores.length > 0)
         context.knownNodes?.set(cacheKey, { coordinators, stores: knownStores })
       context.output.progress(undefined)
-      if (savedCluster !== undefined || context.keepsConnection !== true) await client.close()
+      await client.close()
     }
   } finally {
-    if (context.keepsConnection !== true) await tunnel?.close()
+    await tunnel?.close()
   }
 }
 

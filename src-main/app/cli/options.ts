@@ -70,3 +70,11 @@ export type ReachOptions = Options<
 
 /** Splits a list at its commas, or at the spaces that PowerShell puts in their place if the list is not quoted. */
 export const splitList = (list: string): readonly string[] => list.trim().split(/\s*,\s*|\s+/)
+
+/** The option of the commands whose calls need the secrets of nodes. */
+export const secretFileOption = {
+  'secret-file': {
+    placeholder: 'FILE',
+    help: 'needed for nodes of a test, or of another account or machine: joined copies of the file "secret" in their folders',
+  },
+} as const satisfies OptionTable

@@ -83,11 +83,17 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     startProgram: (args) => startProgram(args, signal),
     readStandardInput: (kind) => readToEnd(process.stdin, signal, kind),
     readLines: () => readLines(process.stdin, signal),
-    connect: async ({ secrets, ...options }) =>
-      (await import('#database/client/connect')).connectWithGuards(
-        { ...hostEnv(), ...(secrets && { secrets }) },
-        options,
-      ),
+    connect: async ({ secretFile: path, ...options }) => {
+      const [{ connectWithGuards }, { secretFile }] = await Promise.all([
+        import('#database/client/connect'),
+        import('#database/cluster/workspace/secret-file'),
+      ])
+      const secrets =
+        path === undefined
+          ? hostEnv().secrets
+          : secretFile((file, kind) => createContext(signal).readFile(file, kind), path)
+      return connectWithGuards({ ...hostEnv(), secrets }, options)
+    },
     access: hostEnv().remoteAccess,
     savedConnections,
     openStepping: async (options) => {

@@ -18,7 +18,7 @@ import { OwnCalls } from '#tools/inspection/slow-requests/own-calls'
 import { readSlowRequests } from '#tools/inspection/slow-requests/read-slow-requests'
 import { defineCommand, exitStatus, printResult } from '../command'
 import { withClient } from '../connection'
-import { clusterOptions } from '../options'
+import { clusterOptions, secretFileOption } from '../options'
 import { textTable } from '../output/format'
 
 const DEFAULT_LIMIT = 20
@@ -54,6 +54,7 @@ how far garbage collection has got.`,
     minutes: { placeholder: 'N', range: [1, 60], help: 'only the last N minutes (default: 60)' },
     failed: { help: 'only requests that have failed' },
     limit: { placeholder: 'N', range: [1, 10_000], help: `list at most N requests (default: ${DEFAULT_LIMIT})` },
+    ...secretFileOption,
     ...omitOptions(clusterOptions, 'saved', 'folder'),
   },
   async run(options, context) {

@@ -5,13 +5,18 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { ClusterIdentity } from '#database/rpc/cluster-identity'
 import type { CommandContext } from '../command'
 
-/** Keeps a client and its SSH tunnel open from one command to the next. */
+/**
+ * Keeps a client and its SSH tunnel open from one command to the next. Commands use them as their own, and close them, which
+ * has no effect here. Only {@link PersistentConnection.close} really closes them.
+ */
 export class PersistentConnection {
   readonly #context: CommandContext
   #route: string | undefined
   #tunnel: Tunnel | undefined
   /** The open clients, keyed by the options that are fixed when a client is created. */
   readonly #clients = new Map<string, Promise<ClusterClient>>()
+  /** The functions that really close the clients, and then the tunnel. */
+  readonly #closers: Array<() => Promise<void>> = []
   readonly #knownNodes = new Map<string, KnownNodes>()
   /** The cluster that each route first led to. It outlasts the clients, which a failed command closes. */
   readonly #identities = new Map<string, ClusterIdentity>()
@@ -24,30 +29,38 @@ export class PersistentConnection {
    * Returns the overrides that make a command reuse this connection.
    * @param route the options that choose the cluster. If they have changed, the connection is closed first.
    */
-  async contextOverrides(
-    route: string,
-  ): Promise<Pick<CommandContext, 'connect' | 'access' | 'keepsConnection' | 'knownNodes'>> {
+  async contextOverrides(route: string): Promise<Pick<CommandContext, 'connect' | 'access' | 'knownNodes'>> {
     if (route !== this.#route) await this.close()
     this.#route = route
     const { access } = this.#context
     return {
-      keepsConnection: true,
       knownNodes: this.#knownNodes,
       connect: async (options) => {
-        const key = JSON.stringify([options.coordinators, options.timeoutMs, options.retryUnknown])
-        const clientPromise =
-          this.#clients.get(key) ??
-          this.#context.connect({
-            ...options,
-            identity: getOrInsert(this.#identities, route, () => new ClusterIdentity()),
-          })
-        this.#clients.set(key, clientPromise)
-        const client = await clientPromise
+        const key = JSON.stringify([options.coordinators, options.timeoutMs, options.retryUnknown, options.secretFile])
+        const identity = getOrInsert(this.#identities, route, () => new ClusterIdentity())
+        const client = await getOrInsert(this.#clients, key, () => {
+          const opening = this.#context
+            .connect({ ...options, identity })
+            .then((opened) => [opened, takeClose(opened)] as const)
+          this.#closers.unshift(() =>
+            opening.then(
+              ([, close]) => close(),
+              () => undefined,
+            ),
+          )
+          return opening.then(([opened]) => opened)
+        })
         client.isReadOnly = options.readOnly
         return client
       },
       access: access && {
-        openTunnel: (sshHost) => (this.#tunnel ??= access.openTunnel(sshHost)),
+        openTunnel: (sshHost) => {
+          if (this.#tunnel === undefined) {
+            this.#tunnel = access.openTunnel(sshHost)
+            this.#closers.push(takeClose(this.#tunnel))
+          }
+          return this.#tunnel
+        },
         firstBytes: (...args) => access.firstBytes(...args),
         fetchPage: (...args) => access.fetchPage(...args),
       },
@@ -65,13 +78,15 @@ export class PersistentConnection {
    * command connects again.
    */
   async close(): Promise<void> {
-    const clientResults = Promise.allSettled(this.#clients.values())
-    const tunnel = this.#tunnel
     this.#clients.clear()
     this.#tunnel = undefined
-    for (const result of await clientResults) {
-      if (result.status === 'fulfilled') await result.value.close()
-    }
-    await tunnel?.close()
+    for (const close of this.#closers.splice(0)) await close()
   }
+}
+
+/** Returns the function that closes a resource, and leaves the resource a `close` that does nothing. */
+function takeClose(resource: { close(): Promise<void> }): () => Promise<void> {
+  const close = resource.close.bind(resource)
+  resource.close = () => Promise.resolve()
+  return close
 }

@@ -8,7 +8,7 @@ import { parseCommand } from '../run'
 /** The options that each select a cluster. */
 export const clusterSelectors = ['coordinators', 'node', 'connection', 'saved', 'folder'] as const
 const routeOptions = listOptions(omitOptions(clusterOptions, 'timeout', 'json'))
-const COMMANDS_WITH_KEYS = /^(?:put|get|delete|scan|txn|trace \w+|lock resolve|region split)$/
+const COMMANDS_WITH_KEYS = /^(?:put|get|delete|scan|txn|trace put|trace get|lock resolve|region split)$/
 
 /** Whether a command connects to a cluster. `cluster` does not: its `--coordinators` is a number. */
 export const usesCluster = ({ options }: Command): boolean =>

@@ -1,31 +1,19 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { ClusterClient } from '#database/client/cluster-client'
 import { english } from '#locales/text'
 import { text } from '#locales/tools/read-path-text'
 import { readPathTable, type ReadPathView } from '#tools/inspection/engines/common/read-path-table'
 import { readReadPath } from '#tools/inspection/engines/read-path'
-import type { CommandContext, ConnectionOptions } from '../command'
 import { textTable } from '../output/format'
 
 /** The path of a traced get in the raw engine, or why the store did not tell it. */
 export type ReadPathResult = ReadPathView | { readonly error: string }
 
 /** Asks a store for the path. A failure does not fail the command, because the get itself has succeeded. */
-export async function tryReadPath(
-  context: CommandContext,
-  connection: ConnectionOptions,
-  address: string,
-  traceId: string,
-): Promise<ReadPathResult> {
-  // The command's own client does not have the secrets of `--secret-file`.
-  const client = await context.connect(connection)
-  try {
-    return await readReadPath(client.inspection.node(address), traceId)
-  } catch (thrown) {
-    return { error: SandboxError.from(thrown).message }
-  } finally {
-    await client.close()
-  }
-}
+export const tryReadPath = (client: ClusterClient, address: string, traceId: string): Promise<ReadPathResult> =>
+  readReadPath(client.inspection.node(address), traceId).catch((thrown: unknown) => ({
+    error: SandboxError.from(thrown).message,
+  }))
 
 /** Formats the path of a get: first the way that it took, and then the other one. */
 export function formatReadPath(result: ReadPathResult, nodeName: string): string {

@@ -20,7 +20,7 @@ import {
 } from '#tools/stepping/traced-rows'
 import { defineCommand, exitStatus, jsonLine, unlessInterrupted, type CommandContext } from '../command'
 import { requireOwnCluster, withClient } from '../connection'
-import { schemaOption, writingOptions } from '../options'
+import { schemaOption, secretFileOption, writingOptions } from '../options'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from '../rows/byte-arguments'
 import { hasRawKey, readKeyArguments, readPairArguments } from '../rows/row-arguments'
 import { replicaOptionsOf } from '../tables/creation-options'
@@ -32,10 +32,7 @@ import { traceJson, formatTraceTree } from './trace-output'
 
 const traceOptions = {
   step: { help: 'pause at every stage and step with keys; time is paused on all nodes meanwhile' },
-  'secret-file': {
-    placeholder: 'FILE',
-    help: 'needed for nodes that another account or machine runs: joined copies of the file "secret" in their folders',
-  },
+  ...secretFileOption,
   ...writingOptions,
 } as const satisfies OptionTable
 
@@ -188,7 +185,7 @@ function runTraced(
       const value = hasRead ? await tracedValue(cluster, readKey, view, context.signal) : undefined
       const readerId = view.stages.findLast(({ stage }) => stage === 'rawEngine.get')?.nodeId
       const reader = hasRead ? nodes.find(({ nodeId }) => nodeId === readerId) : undefined
-      const readPath = reader && (await tryReadPath(context, { ...connection, secrets }, reader.serverAddress, traceId))
+      const readPath = reader && (await tryReadPath(client, reader.serverAddress, traceId))
       if (options.json) {
         const read = hasRead ? { found: value !== undefined, value: value === undefined ? null : bytesJson(value) } : {}
         await context.output.write(jsonLine({ ...traceJson(view, nameOf), ...read, ...(readPath && { readPath }) }))
