@@ -136,7 +136,7 @@ export const errorCodes = {
   /** The node refused the call with a gRPC status: unknown method, malformed or oversized message. */
   RPC_FAILED: 'the call was refused',
   /** Control, stepping and inspection of a node need its secret, which was missing or wrong. */
-  RPC_UNAUTHENTICATED: 'only the account that runs the node may do this',
+  RPC_UNAUTHENTICATED: 'the call lacks the secret of the node',
   /** An error of DingoDB's protocol; its details name the errno. */
   DINGODB_ERROR: "an error of DingoDB's protocol",
 

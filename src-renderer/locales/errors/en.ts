@@ -268,7 +268,7 @@ export const en = {
     },
     RPC_UNAUTHENTICATED: {
       what: 'The node does not accept this program',
-      next: 'Run this program under the user account that started the node.',
+      next: 'Give the file with the secrets in the settings of the connection. For the cluster of a test, use cluster.watch().',
     },
     RPC_FAILED: {
       what: 'A node refused the request',

@@ -188,7 +188,10 @@ export const zhCN: Texts<typeof en> = {
       what: '节点没有按时应答',
       next: '请重试。如果是写入，请先读取这行数据：写入可能已经生效。',
     },
-    RPC_UNAUTHENTICATED: { what: '节点不接受此程序', next: '请用启动该节点的账户运行此程序。' },
+    RPC_UNAUTHENTICATED: {
+      what: '节点不接受此程序',
+      next: '请在连接设置中指定节点的密钥文件。对于测试的集群，请使用 cluster.watch()。',
+    },
     RPC_FAILED: { what: '节点拒绝了请求', next: '请复制详情并报告。' },
     CLIENT_OUTCOME_UNKNOWN: { what: '写入可能已经生效', next: '请先读取这行数据，再决定是否重写。' },
     CLIENT_NEEDS_COORDINATORS: { what: '只有 Store 还不够', next: '请在 Coordinator 有应答后重试。' },

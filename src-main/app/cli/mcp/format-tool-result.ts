@@ -58,7 +58,7 @@ const keylessCodes: ReadonlySet<string> = new Set<ErrorCode>([
 
 /** The message for RPC_UNAUTHENTICATED. The usual one suggests `--secret-file`, which `mcp` does not have. */
 const UNAUTHENTICATED_MESSAGE =
-  'Only the account that runs the node may ask this, on the same machine. ' +
+  "This server lacks the node's secret. It finds none for the nodes of startCluster, or of another account or machine. " +
   'If the user sets XDG_CONFIG_HOME, the assistant must pass that variable to this server.'
 
 /**

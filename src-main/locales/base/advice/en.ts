@@ -20,7 +20,8 @@ export const en = {
   otherSchema: 'Choose another schema.',
   dropTables: 'Drop them first.',
 
-  useSecret: 'Use that account, or a copy of the file "{file}" in the node\'s folder.',
+  useSecret:
+    'A node of startCluster, or of another account or machine, keeps it only in the file "{file}" in its folder. Give that file with --secret-file, or in the settings of the connection. In a test, cluster.watch() needs none.',
   startCoordinators: 'Check that most of them are running.',
   checkCoordinators: 'Check that the cluster is running and that these are its coordinators.',
   checkCluster: 'Check the cluster.',

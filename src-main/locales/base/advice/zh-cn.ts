@@ -22,7 +22,8 @@ export const zhCN: Texts<typeof en> = {
   otherSchema: '请选择其他 Schema。',
   dropTables: '请先删除这些表。',
 
-  useSecret: '请使用该帐户，或使用节点文件夹中 "{file}" 文件的副本。',
+  useSecret:
+    'startCluster 启动的节点，以及其他账户或机器上的节点，只把密钥保存在其文件夹的 "{file}" 文件中。请用 --secret-file 或在连接设置中指定该文件。在测试中，cluster.watch() 不需要密钥。',
   startCoordinators: '请确认其中过半数正在运行。',
   checkCoordinators: '请确认集群正在运行，并且这些地址是它的 Coordinator。',
   checkCluster: '请查看集群的状态。',

@@ -5,7 +5,7 @@ export const en = {
   cancelledCall: 'The call of {method} to {address} was cancelled by its caller{effect}.',
   hadNoEffect: '; it had no effect',
   mayHaveEffect: '; it may have taken effect',
-  noSecret: '{address} refused {method}: only the account that runs the node may call it.',
+  noSecret: '{address} refused {method}, because the call lacks the current secret of the node.',
   refusedCall: '{address} refused {method} ({status}): {reason}.',
 
   nothingListens: 'nothing accepts connections on that port',

@@ -7,7 +7,7 @@ export const zhCN: Texts<typeof en> = {
   cancelledCall: '调用方取消了对 {address} 的 {method} 调用{effect}。',
   hadNoEffect: '；请求未生效',
   mayHaveEffect: '；请求可能已生效',
-  noSecret: '{address} 拒绝了 {method}：只有运行该节点的帐户才能调用它。',
+  noSecret: '{address} 拒绝了 {method}，因为调用中没有该节点当前的密钥。',
   refusedCall: '{address} 拒绝了 {method}（{status}）：{reason}。',
 
   nothingListens: '该端口没有服务接受连接',
