@@ -16,6 +16,7 @@ const put = {
   endedAt: 12,
   outcome: 'done',
   storeId: 20_001,
+  regionId: 1001,
   step: 1,
 } as const
 const noRow = { ...put, kind: 'get', value: null, askedAt: 38, endedAt: 40, mark: 'wrong', step: undefined } as const
@@ -54,6 +55,26 @@ it('shows that a store answered before it had committed the write', () => {
   expect(
     linesOf(explainWrongResponse(noRow, [put, noRow], [replica(5), { ...late, committedIndex: 3 }])),
   ).not.toContain(early)
+})
+
+it.each([
+  ['is a later row of a committed batch', { committedIndex: 3, entries: [{ ...entries[0]!, key: 'bob' }] }],
+  ['went to another region', { regionId: 1002, committedIndex: 2, entries: [] }],
+])('does not call a write uncommitted that %s', (_where, state) => {
+  const states = [
+    replica(5, { regionId: 'regionId' in state ? state.regionId : 1001 }),
+    replica(11, { lastIndex: 3, ...state }),
+  ]
+  expect(linesOf(explainWrongResponse(noRow, [put, noRow], states))).toEqual(['40: This answer is wrong.'])
+})
+
+it('explains a value by the refused write that it comes from', () => {
+  const missed = { ...put, mark: 'missed' } as const
+  const refused = { ...put, kind: 'put-if', value: 'y', askedAt: 20, endedAt: 22, outcome: 'refused' } as const
+  const wrong = { ...noRow, value: 'y' }
+  const { requests, why } = explainWrongResponse(wrong, [missed, refused, wrong], [])
+  expect(requests).toEqual([refused, wrong])
+  expect(english(why)).toBe('S1 answers y for people/ada, although the write of y was refused.')
 })
 
 it('shows when a client got the wrong answer, which the checks at the end noticed', () => {

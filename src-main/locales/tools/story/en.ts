@@ -220,6 +220,7 @@ export const en = {
       missed: 'On {node}, the write passed through {stages}.',
     },
     although: '{answer}, although {write} was confirmed earlier.',
+    althoughRefused: '{answer}, although {write} was refused.',
     noOrder: '{answer}, which does not fit the other requests for this row.',
     value: '{node} answers {value} for {key}',
     nothing: '{node} finds no row {key}',

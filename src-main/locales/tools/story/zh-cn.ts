@@ -218,6 +218,7 @@ export const zhCN: Texts<typeof en> = {
       missed: '在 {node} 上，这次写入经过了 {stages}。',
     },
     although: '{answer}，但此前已经确认过{write}。',
+    althoughRefused: '{answer}，但{write} 的请求已被拒绝。',
     noOrder: '{answer}，这与这一行的其他请求矛盾。',
     value: '{node} 应答 {key} 的值是 {value}',
     nothing: '{node} 找不到 {key} 这一行',

@@ -1,6 +1,7 @@
 import { shortNodeName } from '#database/model/node-number'
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/lab-text'
+import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
 import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-log'
 import { EXTRA_CLIENT } from '#tools/simulation/common/rules'
 import type { StorySentence } from '../lab-view'
@@ -42,7 +43,8 @@ export function explainWrongResponse(
 ): Explanation {
   const event = wrong.endedAt ?? wrong.askedAt
   const missedWrite = requests.find(({ mark }) => mark === 'missed')
-  const relevantRequests = involvedRequests(wrong, missedWrite, requests)
+  const source = findSource(wrong, requests)
+  const relevantRequests = involvedRequests(wrong, missedWrite, source, requests)
   const sentences: StorySentence[] = []
   const prematureWrite = relevantRequests.findLast((request) => isAcknowledgedBeforeCommit(request, replicas))
   if (prematureWrite?.endedAt !== undefined) {
@@ -56,7 +58,7 @@ export function explainWrongResponse(
   }
   const { step } = wrong
   sentences.push({ event, text: step === undefined ? text('story.wrong.answer') : text('story.wrong.step', { step }) })
-  return { requests: relevantRequests, sentences, why: describeInconsistency(wrong, missedWrite) }
+  return { requests: relevantRequests, sentences, why: describeInconsistency(wrong, missedWrite, source) }
 }
 
 /** Describes a request that belongs to no action. */
@@ -80,21 +82,38 @@ export function describeRequest(request: LoggedRequest): Text {
   return text('story.answered', { action, answer })
 }
 
+/** Returns the requests for the row of a wrong answer that began before that answer. */
+function requestsOfRow(wrongRequest: StoryRequest, requests: readonly StoryRequest[]): readonly StoryRequest[] {
+  const { key } = wrongRequest.wrongRow ?? wrongRequest
+  return requests.filter(
+    (request) =>
+      request.table === wrongRequest.table &&
+      (request.key === key || request.kind === 'delete-range') &&
+      request.askedAt <= (wrongRequest.endedAt ?? Infinity),
+  )
+}
+
+/** Returns the write of the value that a wrong answer has. It is a refused write only if no other one has that value. */
+function findSource(wrongRequest: StoryRequest, requests: readonly StoryRequest[]): StoryRequest | undefined {
+  const { value } = wrongRequest.wrongRow ?? wrongRequest
+  const writes = requestsOfRow(wrongRequest, requests).filter(
+    (request) => request !== wrongRequest && isRowWrite(request) && request.value === value,
+  )
+  const hasReadValue = value !== null && !isRowWrite(wrongRequest)
+  return writes.findLast(({ outcome }) => outcome !== 'refused') ?? (hasReadValue ? writes.at(-1) : undefined)
+}
+
 /** Returns the wrongly answered request, and the others for its row since the returned value was written. */
 function involvedRequests(
   wrongRequest: StoryRequest,
   missedWrite: StoryRequest | undefined,
+  source: StoryRequest | undefined,
   requests: readonly StoryRequest[],
 ): readonly StoryRequest[] {
-  const { key, value } = wrongRequest.wrongRow ?? wrongRequest
-  const ofRow = requests.filter(
-    (request) =>
-      request.table === wrongRequest.table &&
-      (request.key === key || request.kind === 'delete-range') &&
-      request.askedAt <= (wrongRequest.endedAt ?? Infinity) &&
-      request.outcome !== 'refused',
-  )
-  const source = ofRow.findLast((request) => request !== wrongRequest && isRowWrite(request) && request.value === value)
+  // No other request is needed to see that a value of a refused write is wrong.
+  if (source?.outcome === 'refused') return requests.filter((request) => request === source || request === wrongRequest)
+  const { value } = wrongRequest.wrongRow ?? wrongRequest
+  const ofRow = requestsOfRow(wrongRequest, requests).filter(({ outcome }) => outcome !== 'refused')
   const sinceEvent = Math.min(missedWrite?.askedAt ?? 0, source?.askedAt ?? Infinity)
   // A read adds something only if it is the first to see a value.
   const seenValues = new Set([value, missedWrite?.value ?? null])
@@ -109,8 +128,14 @@ function involvedRequests(
   return requests.filter((request) => relevantRequests.has(request))
 }
 
-function describeInconsistency(wrongRequest: LoggedRequest, missedWrite: LoggedRequest | undefined): Text {
+function describeInconsistency(
+  wrongRequest: LoggedRequest,
+  missedWrite: LoggedRequest | undefined,
+  source: LoggedRequest | undefined,
+): Text {
   const answer = describeWrongResponse(wrongRequest)
+  if (source?.outcome === 'refused')
+    return text('story.wrong.althoughRefused', { answer, write: describeWrite(source) })
   const { value } = wrongRequest.wrongRow ?? wrongRequest
   // Without a missed write, the reason is that another read has already seen a newer value.
   if (missedWrite === undefined || (!isRowWrite(wrongRequest) && missedWrite.value === value)) {
@@ -140,15 +165,24 @@ const pathOf = ({ table }: LoggedRequest, key: string): string => formatLiteral(
 const storeOf = ({ storeId }: LoggedRequest): TextValue =>
   storeId === undefined ? text('story.answer.aStore') : shortNodeName(storeId)
 
+/** Whether the recording proves that the store had not committed a write when the client got its confirmation. */
 function isAcknowledgedBeforeCommit(request: LoggedRequest, replicas: readonly RecordedReplica[]): boolean {
-  const { kind, key: row, askedAt, endedAt = 0, outcome } = request
+  const { kind, key, value, askedAt, endedAt = 0, outcome } = request
   if (!['put', 'put-if', 'delete'].includes(kind) || outcome !== 'done') return false
-  const states = replicas.filter(({ storeId }) => storeId === request.storeId)
+  const states = replicas.filter(
+    ({ storeId, regionId }) => storeId === request.storeId && regionId === request.regionId,
+  )
   const stateAtRequest = states.findLast(({ at }) => at < askedAt)
   const now = states.findLast(({ at }) => at <= endedAt)
   if (stateAtRequest === undefined || now === undefined) return false
   // Only the last entries are recorded, so the write's entry may be out of sight.
   if ((now.entries[0]?.index ?? 0) > stateAtRequest.lastIndex + 1) return false
-  const committed = now.entries.filter(({ index }) => index > stateAtRequest.lastIndex && index <= now.committedIndex)
-  return !committed.some(({ key }) => key === row)
+  // A store that has restarted since its answer has forgotten what it had committed.
+  if (states.some(({ at, committedIndex }) => at <= endedAt && committedIndex > now.committedIndex)) return false
+  const writes = now.entries.filter((entry) => entry.index > stateAtRequest.lastIndex && entry.key !== undefined)
+  const committed = writes.filter(({ index }) => index <= now.committedIndex)
+  // The recording has only the first row of an entry, so any committed write may be a batch with this row.
+  if (committed.length === 0) return true
+  const isOwn = (entry: LogEntrySummary) => entry.key === key && entry.value === value
+  return writes.some(isOwn) && !committed.some((entry) => entry.key === key)
 }
