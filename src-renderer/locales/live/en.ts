@@ -96,6 +96,7 @@ export const en = {
   notWritten: 'Nothing was written, because {why}.',
   written: 'Written in {time}.',
   writeDone: 'Written in {time}. The row is on {stores}.',
+  writeSaved: 'Written in {time}. Its log entry is saved on {stores}.',
   readDone: 'Read in {time}: {value}',
   readAnswered: 'Read in {time}.',
   readNothing: 'Read in {time}. There is no such row, or it is empty.',

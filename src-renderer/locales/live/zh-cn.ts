@@ -97,6 +97,7 @@ export const zhCN: Texts<typeof en> = {
   notWritten: '没有写入任何内容，因为{why}。',
   written: '写入完成，用时 {time}。',
   writeDone: '写入完成，用时 {time}。数据在 {stores} 上。',
+  writeSaved: '写入完成，用时 {time}。日志条目已保存在 {stores} 上。',
   readDone: '读取完成，用时 {time}：{value}',
   readAnswered: '读取完成，用时 {time}。',
   readNothing: '读取完成，用时 {time}。没有这行数据，或者它的值为空。',

@@ -92,8 +92,11 @@ export function useLiveHeadline(region: LiveRegion) {
     const isOtherRegion = entry !== undefined && entry.regionId !== region.regionId.value
     // MemEngine may have lost the row since, in a restart that the page has not seen. So may an added Engine.
     const mayBeLost = request.keeping === 'memory' || request.keeping === 'added'
-    if (holders.length === 0 || isOtherRegion || mayBeLost) return t('live.written', { time })
-    return t('live.writeDone', { time, stores: listOf(holders.map(nameOf)) })
+    const hasRaft = region.hasRaft.value
+    if (holders.length === 0 || isOtherRegion || mayBeLost || (hasRaft && entry === undefined))
+      return t('live.written', { time })
+    // A follower has the entry in its log before it has the row, which its card shows.
+    return t(hasRaft ? 'live.writeSaved' : 'live.writeDone', { time, stores: listOf(holders.map(nameOf)) })
   }
 
   function changeDoneText(time: string, { summary, stages }: RequestMoment): string {

@@ -18,7 +18,7 @@ describe('Live says only what is true', () => {
         400,
       ),
     ).toBe('')
-    expect([...player.met]).toEqual(expect.arrayContaining(['live.needsVotes', 'live.writeDone', 'Restart {other}']))
+    expect([...player.met]).toEqual(expect.arrayContaining(['live.needsVotes', 'live.writeSaved', 'Restart {other}']))
   })
 })
 

@@ -109,6 +109,13 @@ function holders(truth: LiveTruth): readonly number[] {
   return truth.stores.filter((id) => atAnswer(truth).row(row, id).value === value && !isLost(id))
 }
 
+const namesHolders = (said: Said, truth: LiveTruth) =>
+  took(said, truth) &&
+  areSame(
+    storesIn(said['stores']),
+    holders(truth).filter((id) => truth.isRunning(id)),
+  )
+
 const failsWith = (truth: LiveTruth, code: string) => truth.request?.error === code
 /** In the end. */
 const result = (truth: LiveTruth) =>
@@ -332,12 +339,8 @@ export const requestClaims = ofLive({
   'live.ending.row-differs': (_said, truth) => truth.isDone && hasCondition(truth),
   'live.ending.row-missing': missesRow,
   'live.ending.replaced': isLost,
-  'live.writeDone': (said, truth) =>
-    took(said, truth) &&
-    areSame(
-      storesIn(said['stores']),
-      holders(truth).filter((id) => truth.isRunning(id)),
-    ),
+  'live.writeSaved': (said, truth) => hasRaft(truth) && namesHolders(said, truth),
+  'live.writeDone': (said, truth) => !hasRaft(truth) && namesHolders(said, truth),
   'live.deleted': (said, truth) =>
     took(said, truth) && rowsOf(truth).every((row) => atAnswer(truth).read(row) === undefined),
   'live.changeDone': took,

@@ -213,12 +213,12 @@ it.each([
   expect(headline.text.value).toMatch(expected)
 })
 
-it('names only the stores that have a written row', async () => {
+it('names only the stores that have saved a write, and does not say that they have applied it', async () => {
   answer(20_001)
   report(20_003, undefined, { savedIndex: 6 })
   request({ state: 'done' }, [appended])
   await settle()
-  expect(headline.text.value).toBe('Written in 41.0 ms. The row is on S1 and S2.')
+  expect(headline.text.value).toBe('Written in 41.0 ms. Its log entry is saved on S1 and S2.')
 })
 
 it.each(['people/2024/ada', 'r/60002/2024/ada'])('names the whole row of the key %s', async (key) => {
