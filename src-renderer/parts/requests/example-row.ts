@@ -12,13 +12,26 @@ import { useStepRequests } from './step-request'
 import { useTableCreation } from './table-creation'
 
 const EXAMPLE_KEY = 'ada'
-const EXAMPLE_VALUE = 'blue'
+/** Each example write has a new value. Otherwise a lost write could not be told from one that has succeeded. */
+const exampleValue = (number: number) => (number === 1 ? 'blue' : `blue #${number}`)
 /** The example keys, one for each region of the example table. */
 const EXAMPLE_KEYS = [EXAMPLE_KEY, 'hedy', 'niklaus']
 /** The maximum number of key suffixes to try. It is enough to hit each of many hash partitions. */
 const MAX_KEY_SUFFIX = 100
 /** The time to wait for the example table. Creating it takes less, unless stores are down. */
 const TABLE_TIMEOUT_MS = 10_000
+
+/** Returns the value to write to a key that has these values, or undefined if one of them is the user's. */
+function nextValue(values: ReadonlyArray<Uint8Array | undefined>): string | undefined {
+  let last = 0
+  for (const value of values) {
+    if (value === undefined) continue
+    const match = /^blue(?: #([1-9]\d{0,8}))?$/.exec(new TextDecoder().decode(value))
+    if (match === null) return undefined
+    last = Math.max(last, Number(match[1] ?? 1))
+  }
+  return exampleValue(last + 1)
+}
 
 /** Returns a function that finds the example table, or else the name that it should get. */
 function useExampleTableSearch() {
@@ -70,7 +83,7 @@ export function useExampleTable(): () => Promise<number> {
 }
 
 /**
- * Returns functions that write or read an example row, paused at its first stage. If `ada` has another value, they
+ * Returns functions that write or read an example row, paused at its first stage. If `ada` has a value of the user, they
  * write `ada-2`, and so on. All throw API errors.
  */
 export function useExampleRow() {
@@ -82,26 +95,24 @@ export function useExampleRow() {
   const findExampleTable = useExampleTableSearch()
   const ensureExampleTable = useExampleTable()
 
-  const isUserValue = (value: Uint8Array | undefined) =>
-    value !== undefined && new TextDecoder().decode(value) !== EXAMPLE_VALUE
   const keyOf = (tableId: number, name: string, suffix: number) =>
     ({ kind: 'table', tableId, text: suffix === 1 ? name : `${name}-${suffix}` }) as const
 
   /** Without a majority, a value of the user may be only on stores that are down. They can return during the write. */
-  function put(key: ReturnType<typeof keyOf>): Promise<string> {
+  function put(key: ReturnType<typeof keyOf>, value: string): Promise<string> {
     const isDown = (storeId: number) =>
       session.view?.nodes.some(({ nodeId, state }) => nodeId === storeId && state !== 'running')
     const ifAbsent = overview.overview?.tiles.some(
       ({ tableId, storeIds }) => tableId === key.tableId && 2 * storeIds.filter(isDown).length > storeIds.length,
     )
-    return stepRequests.put(key, new TextEncoder().encode(EXAMPLE_VALUE), ifAbsent)
+    return stepRequests.put(key, new TextEncoder().encode(value), ifAbsent)
   }
 
   /**
-   * Whether a key holds a value of the user. It asks all stores, because the region may have no leader, and users also
+   * Returns the values that a key has. It asks all stores, because the region may have no leader, and users also
    * want to see how such a write fails.
    */
-  async function holdsUserValue(key: KeyInput): Promise<boolean> {
+  async function valuesOnStores(key: KeyInput): Promise<Array<Uint8Array | undefined>> {
     const nodes = session.view?.nodes ?? []
     const stores = nodes.filter(({ role, state }) => role === 'store' && state === 'running')
     const responses = await Promise.allSettled(
@@ -110,15 +121,17 @@ export function useExampleRow() {
     const places = responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value.places] : []))
     const [firstResponse] = responses
     if (places.length === 0 && firstResponse?.status === 'rejected') throw firstResponse.reason
-    return places.flat().some(({ value }) => isUserValue(value))
+    return places.flat().map(({ value }) => value)
   }
 
   /** Writes a row to the table `people`, and returns the trace id. */
   async function writeToExampleTable(): Promise<string> {
     const tableId = await ensureExampleTable()
-    let suffix = 1
-    while (await holdsUserValue(keyOf(tableId, EXAMPLE_KEY, suffix))) suffix += 1
-    return put(keyOf(tableId, EXAMPLE_KEY, suffix))
+    for (let suffix = 1; ; suffix++) {
+      const key = keyOf(tableId, EXAMPLE_KEY, suffix)
+      const value = nextValue(await valuesOnStores(key))
+      if (value !== undefined) return put(key, value)
+    }
   }
 
   /**
@@ -154,11 +167,12 @@ export function useExampleRow() {
         const { bytes } = await client.keyspace.resolve.query({ key })
         if (compareBytes(bytes, range.start) < 0 || compareBytes(bytes, range.end) >= 0) continue
         // A search in the raw engine finds only the rows that Raft has written without a transaction.
-        const isTaken =
+        const value = nextValue(
           hasRaft && !isTransactionalKey(bytes)
-            ? await holdsUserValue(key)
-            : isUserValue((await client.keyspace.value.query({ key })).value)
-        if (!isTaken) return put(key)
+            ? await valuesOnStores(key)
+            : [(await client.keyspace.value.query({ key })).value],
+        )
+        if (value !== undefined) return put(key, value)
       }
     }
     return undefined

@@ -147,6 +147,16 @@ describe('the first row', () => {
   })
 
   it.each([
+    [undefined, 'blue'],
+    ['blue', 'blue #2'],
+    ['blue #9', 'blue #10'],
+  ])('replaces %s by %s, so that the stores show whether the write was lost', async (ada, expected) => {
+    expect(await write(ada === undefined ? {} : { ada })).toBe('ada')
+    const { input } = api.calls.find(({ procedure }) => procedure === 'tracing.run') ?? {}
+    expect((input as { json: string }).json).toContain(`"${btoa(expected)}"`)
+  })
+
+  it.each([
     [1, 'KvPut'],
     [2, 'KvPutIfAbsent'],
     [3, 'KvPutIfAbsent'],
