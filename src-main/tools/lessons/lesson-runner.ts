@@ -45,7 +45,8 @@ interface ActiveLesson {
   progress: LessonProgress
   /** Ends the current wait for the user. */
   proceed: () => void
-  detachDebugger: () => void
+  /** The lesson is its cluster's debugger until it ends, so its pauses last while the page is away. */
+  readonly detachDebugger: () => void
   /** A promise that resolves when the lesson has stopped performing steps. It never rejects. */
   completion: Promise<void>
 }
@@ -222,16 +223,14 @@ export class LessonRunner {
     }
   }
 
-  /** Waits until the user continues. Meanwhile, requests stay paused only if a page is open. */
+  /** Waits until the user continues. */
   async #waitForUser(activeLesson: ActiveLesson, action: LessonText | undefined): Promise<void> {
     throwIfStopped(activeLesson)
-    activeLesson.detachDebugger()
     await new Promise<void>((resolve) => {
       activeLesson.proceed = resolve
       this.#updateProgress(activeLesson, { action, state: 'waiting' })
     })
     throwIfStopped(activeLesson)
-    activeLesson.detachDebugger = activeLesson.connection.watch()
   }
 
   /** Resumes what the lesson has paused. It ignores errors, because the user can see any pause that remains. */

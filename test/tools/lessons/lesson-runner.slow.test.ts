@@ -181,16 +181,14 @@ describe('LessonRunner', () => {
     expect((await room.settle()).message).toBeUndefined()
   })
 
-  it('resumes requests while it waits for the user if no page is open, and then says so', async () => {
+  it('keeps its request paused while the page is away, and continues afterwards', async () => {
     const room = await Classroom.open()
     room.closePage()
     await room.start('one-write')
     await room.settle()
+    await room.clock.advance(60_000)
     expect(room.shown.controller.state.isFrozen).toBe(true)
-    expect(await room.finish(10_000)).toMatchObject({
-      state: 'failed',
-      error: { message: 'The request is no longer paused, so the lesson cannot continue from here.' },
-    })
+    expect(await room.finish(12_000)).toMatchObject({ state: 'done' })
   })
 
   describe('and the user’s cluster', () => {
