@@ -20,7 +20,7 @@ import { OpenCluster } from './open-cluster'
 import { resolveWorkspaceDirectory, workspaceName, type RecentWorkspaces } from './recent-workspaces'
 import { alreadyOpenError, notRunningError, sessionViewOf, type SessionEntry } from './session-entry'
 import type { RecentWorkspace, SessionView, SessionWarning, TrustedOpenRequest } from './session-view'
-import { createExampleTable } from './start-table-job'
+import { createExampleTable, dropTourTables } from './start-table-job'
 
 /** The dependencies of a session. Tests pass fakes. */
 export interface SessionOptions extends LocalNodesOptions {
@@ -391,6 +391,8 @@ export class Session {
       const cluster = this.#markRunning(entry, host, startEvents)
       // The example table comes after the start, so that the window is ready sooner.
       if (needsExampleTable) createExampleTable(cluster)
+      // The user may have quit during the tour. After a failure, such as a store that is down, the next start tries again.
+      if (!host.isNew) dropTourTables(cluster).catch(() => undefined)
     } catch (thrown) {
       if (entry.ending !== undefined) return
       // An error from closing is ignored, because the view shows the original one.

@@ -7,9 +7,10 @@ import {
   type TableDescription,
 } from '#database/model/rows/table-description'
 import { MAX_SHOWN_REGIONS, type RequestedTable, type TableRegionKeys } from '#database/tracing/common/table-stages'
-import { exampleTable } from '#tools/inspection/common/example-table'
+import { exampleTable, tourTable } from '#tools/inspection/common/example-table'
+import { scanPairs } from '#tools/inspection/keys/scan-pairs'
 import { regionKeys } from '#tools/inspection/regions/region-keys'
-import { findTableById } from '#tools/inspection/tables/catalogue'
+import { findTableById, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import type { PlannedRegionView } from '#tools/inspection/tables/table-view-types'
 import { previewTable, readTableRegions, type TableJob } from '#tools/inspection/tables/tables'
 import { planCreation, planDrop } from '#tools/operations/change-table'
@@ -90,6 +91,30 @@ export async function dropTable(cluster: OpenCluster, tableId: number, stepMode:
   const keys = regions.flatMap((region) => regionKeys(region, table) ?? [])
   const job = { kind: 'drop', schema: table.schema, table: table.name, tableId, total: regions.length } as const
   return startJob(cluster, job, { keys }, stepMode, (progress) => runDropTable(progress, plan))
+}
+
+/**
+ * Starts to drop the tables that tours have created, except those to which the user has written.
+ * @throws the errors of the client
+ */
+export async function dropTourTables(cluster: OpenCluster): Promise<TableJob[]> {
+  const { client, signal, tableJobs } = cluster
+  const catalogue = await cluster.catalogue(0)
+  const hasRows = async (table: CatalogueTable) => {
+    for (const { range } of table.partitions)
+      for await (const _pair of scanPairs(client, catalogue, range, { signal })) return true
+    return false
+  }
+  const jobs: TableJob[] = []
+  for (const table of catalogue.tables.filter(({ definition }) => definition.comment === tourTable.comment)) {
+    const { tableId } = table
+    const running = tableJobs
+      .list()
+      .find((job) => job.kind === 'drop' && job.tableId === tableId && job.state === 'running')
+    if (running !== undefined) jobs.push(running)
+    else if (!(await hasRows(table))) jobs.push(await dropTable(cluster, tableId, false))
+  }
+  return jobs
 }
 
 /** Starts a job. In a local cluster, it is traced for later viewing, unless it is large and runs at full speed. */

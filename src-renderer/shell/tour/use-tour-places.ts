@@ -25,6 +25,7 @@ import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import { TOUR_ADDRESS, useTourStore } from '#renderer/services/stores/tour-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
+import { tourTable } from '#tools/inspection/common/example-table'
 import type { TableJob } from '#tools/inspection/tables/tables'
 
 /** The longest wait for the cluster. It takes less, unless nodes are down. */
@@ -79,21 +80,9 @@ export function useTourPlaces() {
     // The table's regions must be settled before the tour looks for rows in them.
     await until(() => openTrace()?.operation).not.toBe('SplitRegion', { timeout: TIMEOUT_MS })
     const createJob = jobs.jobsById.get(jobId)
-    const { tableId } = (createJob && (await endOf(createJob))) ?? {}
-    if (tableId === undefined) return
-    const dropJob = jobs.jobs.find((job) => job.kind === 'drop' && job.tableId === tableId)
-    if (dropJob !== undefined) await endOf(dropJob)
-    else if (await isEmpty(tableId)) await endOf(await client.tables.drop.mutate({ tableId }))
-  }
-
-  async function isEmpty(tableId: number): Promise<boolean> {
-    const line = await client.keyspace.line.query({ tableId })
-    const segments = line.segments.filter((segment) => segment.tableId === tableId)
-    for (const { startKey, endKey } of segments) {
-      const range = { from: startKey.bytes, rangeStart: startKey.bytes, rangeEnd: endKey.bytes }
-      if ((await client.keyspace.page.query({ ...range, limit: 1 })).pairs.length > 0) return false
-    }
-    return segments.length > 0
+    if (createJob === undefined) return
+    await endOf(createJob)
+    for (const dropJob of await client.tables.dropOfTour.mutate()) await endOf(dropJob)
   }
 
   /** Starts to create, split or delete a table of the tour's own, step by step, and returns the trace id. */
@@ -101,7 +90,7 @@ export function useTourPlaces() {
     await tables.load()
     move.throwIfAborted()
     const procedure = kind === 'create' ? client.tables.createInSteps : client.tables.create
-    const job = await procedure.mutate({ name: freeTableName('tour', tables.tables) })
+    const job = await procedure.mutate({ ...tourTable, name: freeTableName(tourTable.name, tables.tables) })
     own.value.jobId = job.jobId
     if (kind === 'create') return traceIdOf(job)
     const ended = await endOf(job)

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { createTable, dropTable } from '#app/session/start-table-job'
+import { createTable, dropTable, dropTourTables } from '#app/session/start-table-job'
 import { MAX_REGIONS } from '#base/budget'
 import { resolveEngineAlias, MAX_PARTITIONS, type TableDescription } from '#database/model/rows/table-description'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -78,6 +78,8 @@ export const tablesRouter = router({
   dropInSteps: clusterProcedure
     .input(tableIdInput)
     .mutation(({ ctx, input }) => dropTable(ctx.cluster, input.tableId, 'each')),
+  /** Starts jobs that drop the tour's tables, unless they have rows. */
+  dropOfTour: clusterProcedure.mutation(({ ctx }) => dropTourTables(ctx.cluster)),
   jobs: clusterProcedure.query(({ ctx }) => ctx.cluster.tableJobs.list()),
   giveUp: clusterProcedure
     .input(z.strictObject({ jobId: z.string().max(64) }))

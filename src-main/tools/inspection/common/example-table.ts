@@ -10,3 +10,9 @@ export const exampleTable = {
   partitions: { boundaries: ['g', 'm'].map((key) => new TextEncoder().encode(key)) },
   comment: EXAMPLE_TABLE_COMMENT,
 } satisfies TableDescription
+
+/** The table that the tour creates, splits and deletes. Its comment lets the program find one that a tour has left behind. */
+export const tourTable = {
+  name: 'tour',
+  comment: 'A table of the tour of DingoDB Store Sandbox',
+} satisfies TableDescription
