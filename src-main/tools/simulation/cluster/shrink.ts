@@ -7,6 +7,8 @@
 // 2. A round is repeated while it removes more than a fifth of the actions. Otherwise the next one gets a larger
 // budget.
 // 3. If the run has become short, its details are simplified: default settings, simpler actions and shorter gaps.
+//
+// Steps 2 and 3 each give up after a fixed amount of work without a gain.
 
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/text'
@@ -48,6 +50,8 @@ const MAX_BUDGET_FACTOR = 4
  * attempts, so it loses only large parts.
  */
 const EVENTS_PER_PASS = 100_000
+/** The events without a gain after which shrinking gives up. One processor simulates them in about a minute. */
+const MAX_EVENTS_WITHOUT_GAIN = 1_000_000
 /** The shift between two tries of a candidate: more than a time slot of `TimedRandom`, and not a multiple of Raft's tick. */
 const RETRY_SHIFT_MS = 53
 /** The shares of a run's actions to keep when its end is cut off. */
@@ -96,6 +100,7 @@ class RunShrinker {
   /** The input run up to its violation: with `exact` event numbers, and `timed` with times only, which may not fail. */
   readonly #originalRun: { readonly exact: SimulationRun; readonly timed: SimulationRun }
   #round = 0
+  #eventsWithoutGain = 0
 
   constructor(run: SimulationRun, firstAttempt: RunAttempt, options: ShrinkRunOptions) {
     const { lanes, onProgress, signal } = options
@@ -108,7 +113,7 @@ class RunShrinker {
     this.#shrinker = new Shrinker(this.#originalRun.timed, {
       lanes,
       onProgress: (_best, attempts) => onProgress?.(this.#result, attempts),
-      isOver: () => signal?.aborted === true,
+      isOver: () => signal?.aborted === true || this.#eventsWithoutGain > MAX_EVENTS_WITHOUT_GAIN,
       attempt: (candidate, lane) => this.#tryCandidate(candidate, lane),
     })
   }
@@ -124,6 +129,7 @@ class RunShrinker {
       if (countAfter >= countBefore * 0.8) this.#round += 1
     }
     this.#round = Math.min(this.#round, 1)
+    this.#eventsWithoutGain = 0
     // Simplifying each detail pays off only if the run is short enough to read.
     const { length } = shrinker.best.actions
     if (length <= TARGET_ACTIONS || this.#minOmittedShare * length <= 1) await this.#simplifyDetails()
@@ -183,8 +189,11 @@ class RunShrinker {
         if (!SandboxError.is(thrown, 'CLUSTER_NOT_READY')) throw thrown
       })
       if (attempt === undefined) return undefined
-      if (attempt.violation !== undefined && attempt.violation.check === this.#failingCheck)
+      if (attempt.violation !== undefined && attempt.violation.check === this.#failingCheck) {
+        this.#eventsWithoutGain = 0
         return this.#toFailingRun(shiftedRun, attempt)
+      }
+      this.#eventsWithoutGain += attempt.events
       passed.tries += 1
       passed.events += Math.max(1, attempt.events)
     }

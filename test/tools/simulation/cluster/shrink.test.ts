@@ -59,6 +59,12 @@ describe('shrinkRun', () => {
     expect(keysOf(result)).toEqual(needed)
   })
 
+  it('gives up after a million events without a gain', async () => {
+    const run = runWith(60)
+    const { attempts } = await shrink(run, ({ actions }) => actions.length === 60, { events: 10_000 })
+    expect(attempts).toBeLessThan(250)
+  })
+
   it('removes an action that only others made necessary', async () => {
     // Without t/4, t/2 does no harm.
     const { result } = await shrink(runWith(6), (run) => needs('t/1')(run) && (needs('t/4')(run) || !needs('t/2')(run)))
