@@ -38,7 +38,8 @@ async function addRow(page: Page, key: string): Promise<void> {
   const value = page.getByRole('textbox', { name: 'Value' })
   await value.fill('kept')
   await value.press('Control+Enter')
-  await page.getByRole('main').getByText(key).first().waitFor()
+  // The list shows the row before it is saved.
+  await page.getByRole('row', { name: key }).locator('.cell:not([aria-busy])', { hasText: 'kept' }).waitFor()
 }
 
 it('keeps rows, and says why a cluster is temporary: in a second tab, and until damaged data is deleted', async (context) => {
