@@ -7,7 +7,6 @@ import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { rangeContains } from '#database/model/key-range'
-import type { Cell } from '#database/model/rows/cells'
 import { without, type RegionRows } from '#renderer/parts/tables/region-rows'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -15,11 +14,8 @@ import { askBeforeLeavingCluster } from '#renderer/ui/fields/unsaved-input'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { TableChoice } from './data-route'
-import type { ListColumn } from './grid/grid-columns'
+import type { CellValues, ListColumn } from './grid/grid-columns'
 import type { WriteConflict } from './rows/write-conflict'
-
-/** New values by the index of their column. The key `value` has the bytes of a whole value. */
-export type CellValues = ReadonlyMap<ListColumn['source'], Cell>
 
 /** The effect of a change on one row. */
 export interface PendingRow {

@@ -1,6 +1,7 @@
 import stringWidth from 'fast-string-width'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { Cell } from '#database/model/rows/cells'
 import { columnTypeOf } from '#database/model/rows/row-columns'
 import { keyName } from '#renderer/parts/tables/key-ranges'
 import { formatColumnTypeWithZone } from '#renderer/parts/tables/list-columns'
@@ -22,6 +23,9 @@ export interface ListColumn {
   /** Returns the text that a cell shows, which may be shortened. */
   readonly preview: (pair: PairView) => string
 }
+
+/** New values by the index of their column. The key `value` has the bytes of a whole value. */
+export type CellValues = ReadonlyMap<ListColumn['source'], Cell>
 
 const NUMERIC_KINDS: ReadonlySet<string> = new Set(['int', 'long', 'float', 'double', 'decimal'])
 

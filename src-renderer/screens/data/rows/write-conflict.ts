@@ -1,6 +1,6 @@
 import type { RowColumn } from '#database/model/rows/row-columns'
 import type { StoredValue } from '#renderer/parts/tables/row-store'
-import type { CellValues } from '../pending-changes'
+import type { CellValues } from '../grid/grid-columns'
 import { previewOfValue, previewOfCell, previewOfPair } from '../values/value-preview'
 
 /**
