@@ -45,7 +45,7 @@ export interface CommandContext extends EngineRunner {
   readonly output: Output
   /** Returns the width of the terminal, or undefined if the output goes to a pipe or a file. */
   terminalColumns(): number | undefined
-  readonly clock: Pick<Clock, 'setTimer'>
+  readonly clock: Pick<Clock, 'setTimer' | 'setRepeatingTimer'>
   /** Reads a file or a named pipe, up to the limit for its kind. @throws SandboxError DISK_*, CANCELLED, see `checkInputSize` */
   readFile(path: string, kind: InputKind): Promise<Uint8Array>
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */
@@ -104,6 +104,8 @@ export interface CommandContext extends EngineRunner {
   readonly startLabThread: StartLabThread
   /** How many threads can work at the same time. */
   readonly processors: number
+  /** Creates a meter of the longest time in ms that a thread of this process has waited for a processor since its last reading. */
+  readonly createProcessorWaitMeter: () => () => Promise<number>
   /** A signal that aborts when the process is first interrupted, as by Ctrl+C. */
   readonly signal: AbortSignal
   /** Whether the command runs in the background of a shell, where Ctrl+C does not reach it. */

@@ -4,6 +4,7 @@ import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { exitAtOnce, onHangUp, escapeOutput, watchCode } from '#base/env/real'
+import { createProcessorWaitMeter } from '#base/env/real/processes/processor-wait'
 import { checkInputSize } from '#base/input-limits'
 import { markReplaced } from '#base/strings/input-text'
 import { hostEnv, userDataPath } from '#database/cluster/host-env'
@@ -108,6 +109,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     watchCode,
     startLabThread: (listener, engines) => startNodeThread(LAB_WORKER, listener, engines),
     processors: availableParallelism(),
+    createProcessorWaitMeter: () => createProcessorWaitMeter(process.pid),
     readKeys: () => terminalKeys(process.stdin, signal),
     signal,
     runShell: async (options) => {

@@ -10,6 +10,7 @@ describe('connection errors', () => {
     const { clock } = line
     const timerSet = new Promise<void>((resolve) => {
       line.clock = {
+        ...line.clock,
         setTimer: (delayMs, callback) => {
           resolve()
           return clock.setTimer(delayMs, callback)

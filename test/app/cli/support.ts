@@ -52,7 +52,10 @@ export class CommandLine {
   /** Replaces the fake cluster. */
   connect: ((options: ConnectionOptions) => ClusterClient) | undefined
   openStepping: CommandContext['openStepping'] = () => Promise.reject(new Error('The fake cluster cannot be traced.'))
-  clock: CommandContext['clock'] = { setTimer: (_delayMs, callback) => this.#later(callback) }
+  clock: CommandContext['clock'] = {
+    setTimer: (_delayMs, callback) => this.#later(callback),
+    setRepeatingTimer: () => ({ cancel: () => undefined }),
+  }
   readonly envClock: Clock
   readonly files = new MemoryFiles()
   /** Arguments of the programs that commands have started. */
@@ -205,6 +208,7 @@ export class CommandLine {
         return { post: this.serveLab(received, () => loadSimulatedEngines(engines)), end }
       },
       processors: 1,
+      createProcessorWaitMeter: () => () => Promise.resolve(0),
       readKeys: () => terminalKeys(Readable.from([this.keys]) as TerminalInput, new AbortController().signal),
       signal: this.interrupt.signal,
       runShell: (options) =>

@@ -9,6 +9,7 @@ import type { ExplainedRun } from '#tools/lab/lab-calls'
 import { LabThread } from '#tools/lab/lab-thread'
 import { parseRun } from '#tools/simulation/cluster/run-file'
 import type { EngineChoice } from '#tools/simulation/cluster/simulated-engines'
+import { SilenceWatchdog } from '#tools/workbench/process/silence-watchdog'
 import { ENGINE_FAILURES_FOLDER } from '#tools/workbench/saved-failures'
 import { exitStatus, jsonLine, programCommand, type CommandContext } from '../command'
 import { searchSeeds } from '../lab/search-seeds'
@@ -20,7 +21,10 @@ const DEFAULT_SEEDS = 20
 const EVENTS_PER_SEED = 12_000
 /** The time after which a run that is still shrinking is saved as it is. */
 const SHRINK_LIMIT_MS = 45_000
-/** The time without a message from any thread after which the Engine counts as stuck. It exceeds the limit of shrinking, which can be silent. */
+/**
+ * The time without a message from any thread after which the Engine counts as stuck. Waits for a processor do not count.
+ * It exceeds the limit of shrinking, which can be silent.
+ */
 const SILENCE_LIMIT_MS = 60_000
 
 export interface ClusterTestOptions {
@@ -50,16 +54,12 @@ export async function testInClusters(
 ): Promise<number> {
   const stop = new LinkedAbortController(outerContext.signal, changeSignal)
   let isStuck = false
-  const startWatchdog = () =>
-    outerContext.clock.setTimer(SILENCE_LIMIT_MS, () => {
-      isStuck = true
-      stop.abort()
-    })
-  let watchdog = startWatchdog()
-  const restartWatchdog = () => {
-    watchdog.cancel()
-    watchdog = startWatchdog()
-  }
+  const watchdog = new SilenceWatchdog(outerContext.clock, outerContext.createProcessorWaitMeter(), () => {
+    isStuck = true
+    stop.abort()
+  })
+  const restartWatchdog = () => watchdog.begin(SILENCE_LIMIT_MS)
+  restartWatchdog()
   const engines = { addedEngines: [options.path], settings: options.settings }
   const startLabThread: CommandContext['startLabThread'] = ({ received, failed }) => {
     restartWatchdog()
@@ -76,7 +76,7 @@ export async function testInClusters(
     if (!isStuck) throw thrown
     return await test.reportStuck()
   } finally {
-    watchdog.cancel()
+    watchdog.end()
     stop.unlink()
     outerContext.output.progress(undefined)
   }

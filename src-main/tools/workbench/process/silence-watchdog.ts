@@ -9,7 +9,7 @@ const TICK_MS = 1_000
  * machine that is busy or has slept causes no false alarm.
  */
 export class SilenceWatchdog {
-  readonly #clock: Clock
+  readonly #clock: Pick<Clock, 'setRepeatingTimer'>
   readonly #readCpuWaitMs: () => Promise<number>
   readonly #onTimeout: () => void
   #timer: Timer | undefined
@@ -19,7 +19,7 @@ export class SilenceWatchdog {
    * @param readCpuWaitMs returns how long the process has waited for a CPU since the last call
    * @param onTimeout called at most once after each {@link begin}
    */
-  constructor(clock: Clock, readCpuWaitMs: () => Promise<number>, onTimeout: () => void) {
+  constructor(clock: Pick<Clock, 'setRepeatingTimer'>, readCpuWaitMs: () => Promise<number>, onTimeout: () => void) {
     this.#clock = clock
     this.#readCpuWaitMs = readCpuWaitMs
     this.#onTimeout = onTimeout

@@ -77,6 +77,7 @@ describe('names from a cluster', () => {
     const line = withKeys(['wb'])
     const deadlines = new Set<() => void>()
     line.clock = {
+      ...line.clock,
       setTimer: (_delayMs, callback) => {
         deadlines.add(callback)
         return { cancel: () => deadlines.delete(callback) }

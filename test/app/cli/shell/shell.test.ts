@@ -192,7 +192,7 @@ describe('a shell in a terminal', () => {
   it('ends at Ctrl+C while it connects', async () => {
     const line = setUp()
     // The first timer is that of the notice "Waiting for a cluster".
-    line.clock = { setTimer: () => (line.terminal?.onInterrupt?.(), { cancel: () => undefined }) }
+    line.clock = { ...line.clock, setTimer: () => (line.terminal?.onInterrupt?.(), { cancel: () => undefined }) }
     expect(await typed(line, 'put wb 1', 'get wb')).toMatchObject({ status: 130, stdout: '' })
   })
 
@@ -240,6 +240,7 @@ describe('a shell in a terminal', () => {
     const line = setUp()
     let writes = 0
     line.clock = {
+      ...line.clock,
       setTimer: (delayMs, callback) => (delayMs === 500 && queueMicrotask(callback), { cancel: () => undefined }),
     }
     line.onWrite = async () => {
