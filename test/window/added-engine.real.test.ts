@@ -103,4 +103,5 @@ it('creates a table with replicas on a replicated Engine, and says that the Work
     .getByText(/Nothing was tested.*engine test .*my-replicated-engine\.ts/)
     .first()
     .waitFor()
+  await page.getByText('my-replicated-engine was not tested').waitFor()
 })

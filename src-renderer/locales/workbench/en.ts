@@ -94,6 +94,7 @@ export const en = {
   allPassed: '{count} check passed in {time} | {count} checks passed in {time}',
   someIncomplete: '{count} test is incomplete | {count} tests are incomplete',
   someIncompleteText: 'No bug was found in {name}, but not everything could be tested.',
+  notTested: '{name} was not tested',
   notTried: 'Larger data and hours of use were not tried.',
   incomplete: 'This test is incomplete',
   notRun: 'These tests do not apply: {tests}.',

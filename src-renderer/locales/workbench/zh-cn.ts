@@ -93,6 +93,7 @@ export const zhCN: Texts<typeof en> = {
   allPassed: '{count} 项检查全部通过，用时 {time}',
   someIncomplete: '{count} 项测试不完整',
   someIncompleteText: '没有在 {name} 中发现错误，但有些内容无法测试。',
+  notTested: '{name} 未经测试',
   notTried: '没有尝试更大的数据量和长时间使用。',
   incomplete: '此测试不完整',
   notRun: '以下测试不适用：{tests}。',

@@ -53,6 +53,9 @@ function reasonsOf({ skipped, gaps = [], notes }: RunResult): TextValue {
   const reasons = skipped === undefined ? gaps : [skipped]
   return reasons.length > 0 ? reasons : notes
 }
+const distinctReasons = computed(
+  () => new Map(incompleteResults.value.map(reasonsOf).map((reasons) => [engineText(reasons), reasons])),
+)
 function headlineOf(result: RunResult): string {
   const verdict = runVerdict(result)
   return verdict === 'failed' ? '' : t(`workbench.${verdict}`, { name })
@@ -65,7 +68,11 @@ const formatTotals = ({ checks, tookMs }: { readonly checks: number; readonly to
 
 <template>
   <section>
-    <template v-if="incompleteResults.length > 0">
+    <template v-if="incompleteResults.length > 0 && total.checks === 0">
+      <h2 class="headline">{{ t('workbench.notTested', { name }) }}</h2>
+      <p v-for="[key, reasons] in distinctReasons" :key><AdviceText :text="reasons" /></p>
+    </template>
+    <template v-else-if="incompleteResults.length > 0">
       <h2 class="headline">{{ t('workbench.someIncomplete', incompleteResults.length) }}</h2>
       <p>{{ t('workbench.someIncompleteText', { name }) }}</p>
       <p v-for="note in stepNotes" :key="note">{{ note }}</p>
