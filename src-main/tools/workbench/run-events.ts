@@ -155,6 +155,8 @@ export type ProcessEvent =
   | { readonly kind: 'gap'; readonly gap: Text }
   | { readonly kind: 'step'; readonly step: ReplayStep }
   | { readonly kind: 'measured'; readonly measurement: Measurement }
+  /** Whether a benchmark has seen the engine read and write its files through a mapping. */
+  | { readonly kind: 'mapped'; readonly read: boolean; readonly written: boolean }
   | { readonly kind: 'printed'; readonly output: EngineOutput }
   /** Sent before each operation, if the job reports all of them. */
   | { readonly kind: 'calling'; readonly operation: TextValue }

@@ -60,7 +60,6 @@ export const en = {
   bytesNeedLinux: 'Bytes are unknown for engines that do not use "disk", because this system has no /proc/PID/io.',
   mappedFiles: 'Some bytes are unknown, because the engine accesses its files through mmap or io_uring.',
   syncsNeedStrace: 'Syncs are unknown for engines that do not use "disk". Counting them needs Linux and strace.',
-  syncsByFlag: 'Syncs are unknown, because the engine opens a file with O_SYNC or O_DSYNC.',
   syncsFailed: 'Syncs are unknown, because the engine failed under strace: {reason}',
   noRocksdb: 'RocksDB was not measured: {reason}',
   previousUnreadable: 'The previous result is not shown, because {path} could not be read.',

@@ -57,7 +57,6 @@ export const zhCN: Texts<typeof en> = {
   bytesNeedLinux: '本系统没有 /proc/PID/io，因此不使用“disk”的引擎的字节数未知。',
   mappedFiles: '引擎通过 mmap 或 io_uring 访问文件，因此部分字节数未知。',
   syncsNeedStrace: '不使用“disk”的引擎的 sync 次数未知。统计它需要 Linux 和 strace。',
-  syncsByFlag: '引擎以 O_SYNC 或 O_DSYNC 打开文件，因此 sync 次数未知。',
   syncsFailed: '引擎在 strace 下出错，因此 sync 次数未知：{reason}',
   noRocksdb: '没有测量 RocksDB：{reason}',
   previousUnreadable: '无法读取 {path}，因此不显示上一次的结果。',

@@ -13,6 +13,7 @@ import { describeEngineError, isEngineError } from '../operations/engine-error'
 import { formatAnswers } from '../operations/format-answers'
 import { isSameAnswer } from '../operations/same-answer'
 import { shuffled } from '../operations/shuffled'
+import { straceProblem } from '../recording/strace-problem'
 import type { Finding } from '../run-events'
 import type { Task, TaskContext } from '../task'
 import { BenchRows, KEY_BYTES, keyOf, missingKeyOf, ROW_BYTES } from './bench-rows'
@@ -24,9 +25,17 @@ import {
   type Measurement,
   type WorkloadName,
 } from './common/bench-report'
-import { countSyncsPerWrite } from './count-syncs'
 import { DiskMeter, ProcessMeter } from './io-meter'
-import { measureCalls, settle, type Calls, type MeasuredCalls, type MeteredEngine } from './measure-workload'
+import {
+  measureCalls,
+  MIN_TIMED_CALLS,
+  settle,
+  usualRangeOf,
+  type Calls,
+  type MeasuredCalls,
+  type MeteredEngine,
+} from './measure-workload'
+import { traceSyncedWrites } from './traced-calls'
 
 const BATCH_ROWS = 100
 const SYNCED_WRITES = 100
@@ -144,10 +153,8 @@ class BenchDatabase implements MeteredEngine {
         return this.#change(filled.length, ROW_BYTES, (batch) => this.#put(batch, this.#random.pick(filled)))
       case 'fillsync':
         return hasStep(engine, 'durable') ? this.#writeSynced() : undefined
-      case 'reopen': {
-        if (!engine.supports.persistent) return undefined
-        return { rows: filled.length, done: 1, planned: 1, metrics: { openMs: await this.#reopen() } }
-      }
+      case 'reopen':
+        return engine.supports.persistent ? this.#timeOpenings() : undefined
       case 'readrandom':
         return this.#read(ROWS_PER_READ, () => this.#prepareGet(this.#random.pick(filled)))
       case 'readmissing':
@@ -196,6 +203,15 @@ class BenchDatabase implements MeteredEngine {
     return openMs
   }
 
+  async #timeOpenings(): Promise<Measured> {
+    const { stopwatch } = this.context
+    const deadlineMs = stopwatch.monotonicMs() + this.#limitMs
+    const openMs = await this.#reopen()
+    const timesMs = [openMs]
+    while (timesMs.length < MIN_TIMED_CALLS && stopwatch.monotonicMs() < deadlineMs) timesMs.push(await this.#reopen())
+    return { rows: this.#filled.length, done: 1, planned: 1, metrics: { openMs }, usualMs: usualRangeOf(timesMs) }
+  }
+
   #measure(calls: Calls): Promise<MeasuredCalls> {
     return measureCalls(this, calls, this.context.stopwatch.monotonicMs() + this.#limitMs)
   }
@@ -218,7 +234,7 @@ class BenchDatabase implements MeteredEngine {
   /** Writes batches without a sync, and flushes at the end, so that no engine keeps a part of the cost in its memory. */
   async #write(planned: number, rowBytes: number, add: (batch: RawWriteBatch, index: number) => void) {
     const engine = await this.#open()
-    const { done, written, metrics } = await this.#measure({
+    const { done, written, metrics, usualMs } = await this.#measure({
       planned,
       rowsPerCall: Math.min(BATCH_ROWS, engine.supports.limits.maxBatchOperations ?? Infinity),
       prepare(from, to) {
@@ -234,7 +250,7 @@ class BenchDatabase implements MeteredEngine {
         spaceAmplification: ratio(await directoryBytes(this.context.env.disk, this.directory), liveBytes),
       }
     const writeAmplification = ratio(written, done * rowBytes)
-    return { rows: this.#filled.length, done, planned, metrics: { writeAmplification, ...space, ...metrics } }
+    return { rows: this.#filled.length, done, planned, usualMs, metrics: { writeAmplification, ...space, ...metrics } }
   }
 
   /** Changes existing rows. If time runs out, the final flush of the whole database would count for too few of them. */
@@ -246,7 +262,7 @@ class BenchDatabase implements MeteredEngine {
 
   /** Overwrites single rows, each durably. */
   async #writeSynced(): Promise<Measured> {
-    const { context, meter } = this
+    const { meter } = this
     const engine = await this.#open()
     const nextBatch = () => this.#put(new RawWriteBatch(), this.#random.pick(this.#filled))
     const syncsBefore = meter instanceof DiskMeter ? meter.syncs : 0
@@ -264,7 +280,7 @@ class BenchDatabase implements MeteredEngine {
     else {
       await this.close()
       const batches = Array.from({ length: Math.min(done, TRACED_WRITES) }, nextBatch)
-      syncsPerWrite = await countSyncsPerWrite(context, this.directory, batches)
+      syncsPerWrite = await this.#traceSyncs(batches)
       // The later reads expect these rows, even if they could not be written under strace.
       if (syncsPerWrite === null) for (const batch of batches) await (await this.#open()).write(batch)
     }
@@ -272,13 +288,25 @@ class BenchDatabase implements MeteredEngine {
     return { rows: this.#filled.length, done, planned, metrics: { writeAmplification, syncsPerWrite, ...metrics } }
   }
 
+  /** Returns the syncs for each synced write of an engine that does not use `disk`, or null after a note that says why not. */
+  async #traceSyncs(batches: readonly RawWriteBatch[]): Promise<number | null> {
+    const { context } = this
+    const traced = (await straceProblem()) ? undefined : await traceSyncedWrites(context, this.directory, batches)
+    if (traced === undefined || 'error' in traced) {
+      context.note(traced ? text('bench.syncsFailed', { reason: traced.error }) : text('bench.syncsNeedStrace'))
+      return null
+    }
+    context.post({ kind: 'mapped', ...traced.isMapped })
+    return traced.syncsPerWrite
+  }
+
   /** Reads one row at a time, after an opening that has emptied the engine's caches. */
   async #read(rowsPerRead: number, prepare: Calls['prepare']): Promise<Measured> {
     if (this.context.engine.supports.persistent) await this.#reopen()
     const rows = this.#filled.length
     const calls = { planned: Math.ceil(rows / rowsPerRead), rowsPerCall: 1, prepare }
-    const { done, planned, read, metrics } = await this.#measure(calls)
-    return { rows, done, planned, metrics: { readAmplification: ratio(read, done * ROW_BYTES), ...metrics } }
+    const { done, planned, read, metrics, usualMs } = await this.#measure(calls)
+    return { rows, done, planned, usualMs, metrics: { readAmplification: ratio(read, done * ROW_BYTES), ...metrics } }
   }
 
   #prepareGet(row: number, isMissing = false): () => Promise<void> {

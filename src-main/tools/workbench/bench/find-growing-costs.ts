@@ -22,6 +22,7 @@ export function findGrowingCosts(run: BenchRun, rocksdb: BenchRun | undefined): 
       const costs = costsOf(run, workload, metric)
       if (costs === undefined || costs.large < minCosts[metric] || costs.sizeFactor < MIN_FACTOR) continue
       if (costs.large < costs.small * Math.max(MIN_FACTOR, costs.sizeFactor / 2)) continue
+      if (metric.endsWith('Ms') && !isClearlySlower(run, workload)) continue
       const factor = costs.small === 0 ? null : costs.large / costs.small
       const growth = describeGrowth(workload, metric, costs)
       const { small = 0, large = 0, sizeFactor, isPartial } = costsOf(rocksdb, workload, metric) ?? {}
@@ -32,6 +33,16 @@ export function findGrowingCosts(run: BenchRun, rocksdb: BenchRun | undefined): 
     }
     return []
   })
+}
+
+/** The least factor between the slow calls in the small database and the fast calls in the large one. */
+const MIN_TIME_FACTOR = 3
+
+/** Whether the times differ by more than they vary. Other programs can make a single call many times as slow. */
+function isClearlySlower(run: BenchRun, workload: WorkloadName): boolean {
+  const [, slowInSmall = Infinity] = measurementOf(run, workload, 'small')?.usualMs ?? []
+  const [fastInLarge = 0] = measurementOf(run, workload, 'large')?.usualMs ?? []
+  return fastInLarge >= MIN_TIME_FACTOR * slowInSmall
 }
 
 interface Costs {

@@ -3,6 +3,7 @@ import { descendantsOf } from '#base/env/real/processes/descendants'
 import { readOrEmpty } from '#base/env/real/processes/processor-meter'
 import type { WatchedProcess } from '#database/raw-engines/module/engine-watcher'
 import { postedToHost } from '../process/serve-host'
+import { COORDINATION_FILE } from '../recording/system-calls'
 
 /** The bytes that an engine has asked the system to read and write, whether or not they reached the device. */
 export interface IoBytes {
@@ -111,8 +112,7 @@ export class ProcessMeter implements IoMeter {
     if (this.executable !== undefined && mappings.some((line) => line.includes('[io_uring]')))
       return { read: true, written: true }
     const path = Buffer.from(`${directory}/`).toString('latin1')
-    // The `-shm` file of SQLite is only an index of its log.
-    const files = mappings.filter((line) => line.includes(path) && !line.endsWith('-shm'))
+    const files = mappings.filter((line) => line.includes(path) && !COORDINATION_FILE.test(line))
     return { read: files.length > 0, written: files.some((line) => /^\S+ .w.s /.test(line)) }
   }
 

@@ -8,6 +8,8 @@ import type { IoBytes, IoMeter } from './io-meter'
 const QUIET_MS = 25
 const MAX_SETTLING_MS = 1_000
 const EMPTY_CALLS = 200
+/** The number of calls from which their times show how much they vary. */
+export const MIN_TIMED_CALLS = 3
 
 /** The calls of a workload. */
 export interface Calls {
@@ -29,7 +31,8 @@ export interface MeteredEngine {
 }
 
 /** The result of {@link measureCalls}. A number of bytes is null if it could not be counted. */
-export type MeasuredCalls = Pick<Measurement, 'done' | 'planned' | 'metrics'> & Record<keyof IoBytes, number | null>
+export type MeasuredCalls = Pick<Measurement, 'done' | 'planned' | 'metrics' | 'usualMs'> &
+  Record<keyof IoBytes, number | null>
 
 /** Makes calls one after another, at least one, until all are done or the stopwatch reaches `deadlineMs`. */
 export async function measureCalls(engine: MeteredEngine, calls: Calls, deadlineMs: number): Promise<MeasuredCalls> {
@@ -66,7 +69,14 @@ export async function measureCalls(engine: MeteredEngine, calls: Calls, deadline
     medianMs: quantile(latencies, 0.5),
     p99Ms: quantile(latencies, 0.99),
   }
-  const measured = { done, planned, read: counted('read'), written: counted('written'), metrics }
+  const measured = {
+    done,
+    planned,
+    read: counted('read'),
+    written: counted('written'),
+    metrics,
+    usualMs: usualRangeOf(latencies),
+  }
   if (executable === undefined) return measured
   const requests = executable.traffic.requests - requestsBefore
   const roundTripMs = await measureRoundTrip(executable, timeOf)
@@ -102,6 +112,10 @@ async function measureRoundTrip(
   }
   return quantile(times, 0.5)
 }
+
+/** Returns `Measurement.usualMs` for the times of calls. */
+export const usualRangeOf = (timesMs: readonly number[]): Measurement['usualMs'] =>
+  timesMs.length < MIN_TIMED_CALLS ? undefined : [quantile(timesMs, 0.1), quantile(timesMs, 0.9)]
 
 /** Returns a quantile by the nearest rank. */
 const quantile = (values: readonly number[], fraction: number): number =>

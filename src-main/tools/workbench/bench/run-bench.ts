@@ -9,6 +9,7 @@ import type { EngineRunner } from '../process/engine-runner'
 import { rowsOfSize, type BenchFailure, type BenchReport, type BenchRun, type Measurement } from './common/bench-report'
 import { partialChangesOf } from './common/bench-table'
 import { findGrowingCosts } from './find-growing-costs'
+import type { IoBytes } from './io-meter'
 import { KeptRun } from './kept-run'
 
 export const DEFAULT_BENCH_ROWS = 100_000
@@ -17,6 +18,8 @@ export const DEFAULT_BENCH_MS = 20_000
 const ENGINE_SHARE = 0.7
 /** The time beyond its limit after which an engine is killed. It is above the 10 s after which a silent one has failed. */
 const GRACE_MS = 12_000
+/** Half of what the best compression leaves of a row, whose value has 100 random letters. */
+const MIN_WRITE_AMPLIFICATION = 0.25
 
 export interface BenchOptions {
   readonly runner: EngineRunner
@@ -69,7 +72,8 @@ export async function runBench(options: BenchOptions): Promise<BenchReport> {
     notes.push(text('bench.noRocksdb', { reason: thrown.fullText }))
   }
   const kept = new KeptRun(userData.disk, userData.path, engine, rows)
-  const previous = await kept.read().catch(() => void notes.push(text('bench.previousUnreadable', { path: kept.path })))
+  const stored = await kept.read().catch(() => void notes.push(text('bench.previousUnreadable', { path: kept.path })))
+  const previous = stored && { ...stored, measurements: withoutUncountedBytes(stored.measurements) }
   await kept.write(run).catch((thrown: unknown) => {
     notes.push(text('bench.notKept', { reason: SandboxError.from(thrown).fullText }))
   })
@@ -93,6 +97,32 @@ function describeFewerRows(name: TextValue, run: BenchRun | undefined, largeRows
   })
 }
 
+/**
+ * Makes the figures unknown that lack bytes which went through mapped files. A mapping can be too brief to be seen during
+ * a workload, but then strace has shown it, or the engine seems to store its rows in fewer bytes than they need.
+ * @returns the same array if all figures hold
+ */
+function withoutUncountedBytes(
+  measurements: readonly Measurement[],
+  mapped: Readonly<Record<keyof IoBytes, boolean>> = { read: false, written: false },
+): readonly Measurement[] {
+  const isPersistent = measurements.some(({ metrics }) => metrics.spaceAmplification !== undefined)
+  const writesTooLittle = measurements.some(
+    ({ workload, metrics }) =>
+      workload.startsWith('fill') && (metrics.writeAmplification ?? 1) < MIN_WRITE_AMPLIFICATION,
+  )
+  const lacksWrites = mapped.written || (isPersistent && writesTooLittle)
+  if (!lacksWrites && !mapped.read) return measurements
+  return measurements.map(({ metrics, ...measurement }) => ({
+    ...measurement,
+    metrics: {
+      ...metrics,
+      ...('readAmplification' in metrics && { readAmplification: null }),
+      ...(lacksWrites && 'writeAmplification' in metrics && { writeAmplification: null }),
+    },
+  }))
+}
+
 async function measureEngine(options: BenchOptions & { rows: number; timeMs: number }): Promise<EngineResult> {
   const { runner, clock, engine, rows, timeMs, signal, onProgress } = options
   const atMs = Math.floor(clock.wallTimeMs())
@@ -100,7 +130,12 @@ async function measureEngine(options: BenchOptions & { rows: number; timeMs: num
   if (observed.upper !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('bench.onlyRaw'))
   const measurements: Measurement[] = []
   const notes: TextValue[] = []
-  const run = { name: observed.name, atMs, measurements }
+  const mapped = { read: false, written: false }
+  const resultOf = (failure?: BenchFailure): EngineResult => {
+    const counted = withoutUncountedBytes(measurements, mapped)
+    const allNotes = counted === measurements ? notes : [...notes, text('bench.mappedFiles')]
+    return { run: { name: observed.name, atMs, measurements: counted }, notes: allNotes, failure }
+  }
   const controller = new LinkedAbortController(signal)
   let isOverdue = false
   const timer = clock.setTimer(timeMs + GRACE_MS, () => {
@@ -116,9 +151,13 @@ async function measureEngine(options: BenchOptions & { rows: number; timeMs: num
       signal: controller.signal,
       onEvent(event) {
         if (event.kind === 'measured') measurements.push(event.measurement)
+        if (event.kind === 'mapped') {
+          mapped.read ||= event.read
+          mapped.written ||= event.written
+        }
         if (event.kind === 'note') notes.push(event.note)
         if (event.kind === 'progress' && event.total !== undefined)
-          onProgress(text('engines.about', { what: run.name, detail: event.doing }), event.done / event.total)
+          onProgress(text('engines.about', { what: observed.name, detail: event.doing }), event.done / event.total)
       },
     })
     const [finding] = findings
@@ -128,10 +167,11 @@ async function measureEngine(options: BenchOptions & { rows: number; timeMs: num
       actual: finding.actual,
       details: finding.details,
     }
-    return { run, notes, failure }
+    return resultOf(failure)
   } catch (thrown) {
     if (!isOverdue || signal?.aborted === true) throw thrown
-    return { run, notes: [...notes, text('bench.outOfTime')], failure: undefined }
+    notes.push(text('bench.outOfTime'))
+    return resultOf()
   } finally {
     timer.cancel()
     controller.unlink()

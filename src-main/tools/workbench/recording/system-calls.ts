@@ -116,11 +116,12 @@ export function descriptorIn(args: string): { readonly number: number; readonly 
 }
 
 /** The pattern of the files through which LMDB, MDBX and SQLite coordinate processes. They rebuild these files when they open. */
-const COORDINATION_FILE = /(?:\/lock\.mdb|-lock|[.-]lck|-shm)$/
+export const COORDINATION_FILE = /(?:\/lock\.mdb|-lock|[.-]lck|-shm)$/
 
-/** Returns the path of the data file that a call of `mmap` lets the process write through memory, if there is one. */
-export function mappedFileIn(args: string): string | undefined {
-  const descriptor = /PROT_WRITE.*MAP_SHARED.*, (\d+<[^,]*), \w+$/.exec(args)?.[1]
+/** Returns the path of the data file that a call of `mmap` lets the process write, or read, through memory, if there is one. */
+export function mappedFileIn(args: string, access: 'read' | 'write' = 'write'): string | undefined {
+  if (access === 'write' && !/PROT_WRITE.*MAP_SHARED/.test(args)) return undefined
+  const descriptor = /, (\d+<[^,]*), \w+$/.exec(args)?.[1]
   const path = descriptor === undefined ? undefined : descriptorIn(descriptor)?.path
   return path === undefined || COORDINATION_FILE.test(path) ? undefined : path
 }

@@ -49,6 +49,8 @@ export interface Measurement {
   readonly planned: number
   /** The metrics that apply to the workload and the engine. A metric that could not be counted is null. */
   readonly metrics: Readonly<Partial<Record<MetricName, number | null>>>
+  /** The times in ms between which most calls took, without the fastest and the slowest tenth. Few calls give none. */
+  readonly usualMs?: readonly [low: number, high: number] | undefined
 }
 
 /** The measurements of one engine. */
