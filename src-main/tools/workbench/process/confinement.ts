@@ -28,7 +28,37 @@ export function whyUnconfined(engine: RawEngineSpec): Text | undefined {
 
 let hasLoadedAddon = false
 
-/** Reports each call that Node denies to the engine in this thread, even if the engine catches the error. */
+let openingCount = 0
+
+/**
+ * Waits while the engine is loaded or opened. Packages then probe paths that they can do without, so a denied read of a
+ * package counts only if it makes the work fail.
+ */
+export async function whileOpening<Result>(
+  work: () => Promise<Result>,
+  onDenial: (error: SandboxError) => void,
+): Promise<Result> {
+  openingCount += 1
+  try {
+    return await work()
+  } catch (thrown) {
+    // Before Node 26, another thread loads TypeScript, so a denial there shows only here, too.
+    const error = accessDeniedError(thrown)
+    if (error !== undefined) onDenial(error)
+    throw thrown
+  } finally {
+    openingCount -= 1
+  }
+}
+
+const isProbeOfPackage = (denial: Denial): boolean =>
+  openingCount > 0 && denial.permission === 'FileSystemRead' && /[/\\]node_modules[/\\]/.test(callerOf(denial) ?? '')
+
+/** Returns the first line of an error's stack that is outside of Node. */
+const callerOf = ({ stack = '' }: Error): string | undefined =>
+  stack.split('\n').find((line) => /^ +at .*:\d+\)?$/.test(line) && !line.includes('node:'))
+
+/** Reports the calls that Node denies to the engine in this thread, even if the engine catches the error. */
 export function watchConfinement(onDenial: (error: SandboxError) => void): void {
   // Node 20 to 24 have no event for a denial, but every version assigns `resource` to its error.
   Object.defineProperty(Error.prototype, 'resource', {
@@ -36,7 +66,7 @@ export function watchConfinement(onDenial: (error: SandboxError) => void): void 
     set(this: Error, value: unknown) {
       Object.defineProperty(this, 'resource', { value, configurable: true, enumerable: true, writable: true })
       const error = accessDeniedError(this)
-      if (error !== undefined) onDenial(error)
+      if (error !== undefined && !isProbeOfPackage(this)) onDenial(error)
     },
   })
   const dlopen = process.dlopen.bind(process)
@@ -47,13 +77,13 @@ export function watchConfinement(onDenial: (error: SandboxError) => void): void 
 }
 
 /** Returns ENGINE_ACCESS_DENIED if Node has denied something to the engine in this error or its causes. A file is in `details.path`. */
-export function accessDeniedError(thrown: unknown): SandboxError | undefined {
+function accessDeniedError(thrown: unknown): SandboxError | undefined {
   if (!(thrown instanceof Error)) return undefined
-  const { code, permission = '', resource = '', message, stack = '' }: Denial = thrown
+  const { code, permission = '', resource = '', message }: Denial = thrown
   if (code !== 'ERR_ACCESS_DENIED') return accessDeniedError(thrown.cause)
   const isFile = permission.startsWith('FileSystem') && resource !== ''
   // This program's locks and clocks ask the system about processes, and also work without an answer.
-  const caller = stack.split('\n').find((line) => /^ +at .*:\d+\)?$/.test(line) && !line.includes('node:'))
+  const caller = callerOf(thrown)
   const isAboutSystem = !isFile || /^\/(?:proc|dev)\b|^\\\\[.?]\\pipe\\/.test(resource)
   if (isAboutSystem && (caller?.includes(__dirname) ?? isFile)) return undefined
   if (!isFile) {

@@ -13,7 +13,8 @@ import { loadDefaultExport } from '#database/raw-engines/module/load-engine-modu
 import { benchTask } from '../bench/bench-task'
 import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
-import { accessDeniedError, isConfined, watchConfinement, whyUnconfined } from './confinement'
+import { adaptSqlite } from './adapt-sqlite'
+import { isConfined, watchConfinement, whileOpening, whyUnconfined } from './confinement'
 import { isBenchJob, type EngineJob } from './engine-job'
 import { executeJob } from './execute-job'
 import { recordEngine } from './record-engine'
@@ -32,15 +33,10 @@ serveHost(async (job, untilProceed) => {
     if (job.traced === undefined) postToHost(event)
     else process.send?.({ event })
   }
-  // Before Node 26, another thread loads TypeScript, so a denial there shows only in the error.
-  const stopIfDenied = (thrown: unknown): never => {
-    const error = accessDeniedError(thrown)
-    if (error !== undefined) stop(error)
-    throw thrown
-  }
   if (isConfined()) {
     await replaceSyncs(isUnderStrace || isBenchJob(job))
     watchConfinement(stop)
+    adaptSqlite(stop)
   }
   // A child under strace needs no watch on the host: it ends with its parent, or with the parent's process group.
   if (!isUnderStrace) exitWithHost(__filename, job)
@@ -53,10 +49,10 @@ serveHost(async (job, untilProceed) => {
     env: isBenchJob(job) ? realEnv() : { ...realEnv(), clock: new WorkClock() },
     runs,
     benchTask,
-    openRawEngine: (...args) => openRawEngine(...args).catch(stopIfDenied),
-    loadUserEngine: (engine) => loadUserEngine(engine).catch(stopIfDenied),
+    openRawEngine: (...args) => whileOpening(() => openRawEngine(...args), stop),
+    loadUserEngine: (engine) => whileOpening(() => loadUserEngine(engine), stop),
     loadIfUpper: async (path, clock, settings) => {
-      if (!isUpperExport(await loadDefaultExport(path).catch(stopIfDenied))) return undefined
+      if (!isUpperExport(await whileOpening(() => loadDefaultExport(path), stop))) return undefined
       // The test of a raw engine starts many processes, which need not load the code of the store.
       const { observeUpperEngine } = await import('../upper/upper-tasks')
       return observeUpperEngine(path, clock, settings)

@@ -25,6 +25,8 @@ const systemFiles = [
   '/etc/alpine-release',
   '/proc/self/exe',
   '/usr/bin/ldd',
+  // node-gyp-build also looks for a package's binary beside Node.
+  join(dirname(process.execPath), 'prebuilds', '*'),
 ]
 
 /**
@@ -58,6 +60,8 @@ export function permissionFlags(
     process.allowedNodeEnvironmentFlags.has('--permission') ? '--permission' : '--experimental-permission',
     '--allow-worker',
     '--allow-addons',
+    // Releases without this flag do not restrict the network.
+    ...(process.allowedNodeEnvironmentFlags.has('--allow-net') ? ['--allow-net'] : []),
     ...['SecurityWarning', 'ExperimentalWarning'].map((warning) => `--disable-warning=${warning}`),
     ...withoutCovered([`${directory}*`, ...allowedPaths]).map((path) => `--allow-fs-write=${path}`),
     ...withoutCovered(readablePaths).map((path) => `--allow-fs-read=${path}`),

@@ -60,6 +60,23 @@ describe('an engine that deletes a file outside of its directory', () => {
   })
 })
 
+it('lets a package probe a path while it loads, and lets an engine use the network and node:sqlite', async () => {
+  const { folder, run } = await project(`
+    await import('prober')
+    const server = (await import('node:net')).createServer()
+    await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))
+    server.close()
+    const sqlite = process.getBuiltinModule('node:sqlite')
+    const url = (await import('node:url')).pathToFileURL(options.directory + '-sqlite')
+    if (sqlite) new sqlite.DatabaseSync(url, { allowExtension: true }).close()`)
+  await mkdir(join(folder, 'node_modules/prober'), { recursive: true })
+  const probe = (code: string) => writeFile(join(folder, 'node_modules/prober/index.js'), code)
+  await probe("try { require('node:fs').readdirSync('/opt/builds') } catch {}")
+  expect(await run(REPLAY)).toMatchObject({ status: 0 })
+  await probe("require('node:fs').readdirSync('/opt/builds')")
+  expect(await run(REPLAY)).toMatchObject(stopsAt('--allow'))
+})
+
 describe('an engine under strace', await needs('strace'), () => {
   it.each([
     ['power-loss', 'UV_USE_IO_URING'],
