@@ -148,7 +148,7 @@ export function describeIteration({ describe, open, test, expect }: ConformanceC
         for await (const { key, value } of engine.iterate({ reverse, skipLargeValues: true })) {
           iteratedEntries.push({ key: text(key), bytes: value.length || (valueSizes.get(Number(text(key))) ?? 0) })
         }
-        expect(reverse ? iteratedEntries.reverse() : iteratedEntries).toEqual(keySizes(valueSizes))
+        expect(iteratedEntries).toEqual(reverse ? keySizes(valueSizes).toReversed() : keySizes(valueSizes))
       }
     })
 
@@ -240,6 +240,6 @@ async function expectBoundedPages(
       if (page.length > 1) expect(pageBytes, countLabels.pieceBytes).toBeLessThanOrEqual(4 * 1024 * 1024)
       for (const { key, value } of page) iteratedEntries.push({ key: text(key), bytes: value.length })
     }
-    expect(reverse ? iteratedEntries.reverse() : iteratedEntries).toEqual(keySizes(valueSizes))
+    expect(iteratedEntries).toEqual(reverse ? keySizes(valueSizes).toReversed() : keySizes(valueSizes))
   }
 }
