@@ -186,7 +186,8 @@ function decideMerge(
     sourceId,
   })
   const target: ReplicaChange = { id: regionId, lastChangeJobId: jobId, epoch, range: union } // @stage region.merge
-  const [targetTs, sourceTs] = [bounds.historyStartTs ?? 0n, source.historyStartTs ?? 0n]
+  const targetTs = bounds.historyStartTs ?? 0n
+  const sourceTs = source.historyStartTs ?? 0n
   const historyRaise =
     targetTs < sourceTs
       ? { range, fromTs: targetTs, toTs: sourceTs }

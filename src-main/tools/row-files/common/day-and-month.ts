@@ -25,7 +25,8 @@ export class DateOrderInference {
   add(field: string): void {
     const date = YEAR_LAST.exec(field)
     if (date === null || date[2] === '.') return
-    const [first, second] = [Number(date[1]), Number(date[3])]
+    const first = Number(date[1])
+    const second = Number(date[3])
     this.#hasDayFirst ||= first > 12 && second <= 12
     this.#hasMonthFirst ||= second > 12 && first <= 12
   }

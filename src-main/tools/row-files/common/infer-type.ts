@@ -101,7 +101,9 @@ function dateNotation(pattern: string, isDayFirst?: boolean): Notation {
   }
 }
 
-const [YEAR, PADDED, UNPADDED] = [String.raw`\d{4}`, String.raw`\d\d`, String.raw`[1-9]\d?`]
+const YEAR = String.raw`\d{4}`
+const PADDED = String.raw`\d\d`
+const UNPADDED = String.raw`[1-9]\d?`
 const DAYS_AND_MONTHS = [
   [PADDED, PADDED],
   [UNPADDED, UNPADDED],

@@ -351,12 +351,14 @@ it.each(['r', 'x'])(
     const { regions, kv } = cluster.client
     const random = new SeededRandom(namespace)
     const deleteRow = (name: string) => {
-      const [start, end] = [keyOf(name), keyAfter(keyOf(name))]
+      const start = keyOf(name)
+      const end = keyAfter(start)
       if (namespace === 'r') return kv.deleteRange({ start, end })
       return sendToStore(cluster, StoreService.method.txnDeleteRange, start, { startKey: start, endKey: end })
     }
     const splitOrMerge = async () => {
-      const [left, right] = [await regionOf('nia'), await regionOf('zoe')]
+      const left = await regionOf('nia')
+      const right = await regionOf('zoe')
       if (left.id === right.id) await regions.split(keyOf('x'), { wait: true })
       else await regions.merge(left.id, right.id, { wait: true })
     }

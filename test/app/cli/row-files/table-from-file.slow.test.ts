@@ -155,7 +155,7 @@ describe('table import --create', () => {
       await run('--create')
       const count = (literal: string) =>
         line.run('scan', '--table', 'T', '--count', '--no-compare', '--where', `v > ${literal}`)
-      const [{ word, literal, order }] = values
+      const { word, literal, order } = values[0]!
       const { status, stdout, stderr } = await count(literal)
       statuses.add(status)
       if (status === 0) return void expect(parseInt(stdout)).toBe(values.filter((each) => each.order > order).length)
