@@ -7,6 +7,8 @@ import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import IconButton from '#renderer/ui/IconButton.vue'
 import {
+  conditionOfField,
+  fieldValueOf,
   formatConditions,
   operators,
   parseConditions,
@@ -35,13 +37,13 @@ const drafts = ref<Draft[]>([])
 
 function draftsOf(filter: string): Draft[] {
   try {
-    return parseConditions(filter).map(({ column, operator, value }) => ({
+    return parseConditions(filter).map(({ column, ...condition }) => ({
       column:
         columns.find((name) => name === column) ??
         columns.find((name) => name.toLowerCase() === column.toLowerCase()) ??
         column,
-      operator,
-      value,
+      operator: condition.operator,
+      value: fieldValueOf({ column, ...condition }),
     }))
   } catch (thrown) {
     // The list reports the same error.
@@ -49,6 +51,7 @@ function draftsOf(filter: string): Draft[] {
     throw thrown
   }
 }
+const filterOf = (typed: readonly Draft[]): string => formatConditions(typed.map(conditionOfField))
 watch([() => where, () => columns.join()], () => (drafts.value = draftsOf(where)), { immediate: true })
 
 /** Adds a condition, and moves the focus to its value. */
@@ -59,8 +62,8 @@ async function add(column = columns[0] ?? ''): Promise<void> {
 }
 
 /** Whether the user has changed the conditions, so that the list no longer belongs to them. */
-const isEdited = computed(() => formatConditions(drafts.value) !== formatConditions(draftsOf(where)))
-const apply = () => emit('apply', formatConditions(drafts.value))
+const isEdited = computed(() => filterOf(drafts.value) !== filterOf(draftsOf(where)))
+const apply = () => emit('apply', filterOf(drafts.value))
 
 function remove(position: number): void {
   const applied = draftsOf(where)

@@ -1,6 +1,13 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { formatConditions, operators, parseConditions, takesValue } from '#tools/inspection/filter/common/conditions'
+import {
+  conditionOfField,
+  fieldValueOf,
+  formatConditions,
+  operators,
+  parseConditions,
+  takesValue,
+} from '#tools/inspection/filter/common/conditions'
 
 const parsed = (filter: string, options = {}) =>
   parseConditions(filter, options).map(({ column, operator, value }) => [column, operator, value].join('|'))
@@ -63,4 +70,14 @@ it('parses what it has formatted, whatever the names and values are', () => {
     expect(parseConditions(formatConditions(conditions))).toMatchObject(conditions)
   })
   fc.assert(property, { seed: 1, numRuns: 500 })
+})
+
+it.each([
+  ['>', ' 50', 'v > 50', '50'],
+  ['>', '"50"', 'v > "50"', '"50"'],
+  ['<=', '25/03/2019', 'v <= 25/03/2019', '25/03/2019'],
+  ['=', '"50"', 'v = """50"""', '"50"'],
+] as const)('lets a form say whether a number is meant as a text: %s %s', (operator, value, filter, shown) => {
+  expect(formatConditions([conditionOfField({ column: 'v', operator, value })])).toBe(filter)
+  expect(parseConditions(filter).map(fieldValueOf)).toEqual([shown])
 })

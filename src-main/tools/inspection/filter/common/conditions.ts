@@ -114,6 +114,16 @@ export const formatConditions = (conditions: readonly Condition[]): string =>
     })
     .join(' and ')
 
+/** Returns the value of a condition as a field of a form shows it: with quotes only where they make a number a text. */
+export const fieldValueOf = (condition: Condition): string =>
+  condition.isQuoted === true && ordersByNumber(condition) ? `"${condition.value}"` : condition.value
+
+/** Reverses {@link fieldValueOf}. */
+export function conditionOfField(typed: Condition): Condition {
+  const [, mark, value = ''] = /^\s*(["']?)(.*?)\1\s*$/.exec(typed.value) ?? []
+  return ordersByNumber({ ...typed, value }) ? { ...typed, value, isQuoted: mark !== '' } : typed
+}
+
 const quote = (word: string): string =>
   /^(?!(?:and|or|null|is|contains)$)[\p{L}\p{N}_.:-]+$/iu.test(word) ? word : `"${word.replaceAll('"', '""')}"`
 
