@@ -25,6 +25,8 @@ import { vectorValuesOf } from '#tools/row-files/common/parse-vectors'
 /** The timeout of a search in a local cluster, after which the UI shows whether it waits for a leader. */
 const SEARCH_TIMEOUT_MS = 2_500
 
+type NewVectorRow = Omit<VectorRow, 'values'> & { readonly values: readonly number[] }
+
 /**
  * Reads, searches and writes a cluster's vectors for the screens. Every method throws the errors of the client,
  * and CLIENT_NOT_FOUND for an unknown table.
@@ -67,9 +69,13 @@ export class VectorTables {
     }
   }
 
-  /** Reads one row with all numbers of its vector. */
-  async row(tableId: number, id: bigint): Promise<VectorRowView> {
-    return readWholeRow(this.#reader, await this.#findTable(tableId), id)
+  /** Reads one row with all numbers of its vector, and the fingerprint with which {@link put} replaces only this state. */
+  async row(tableId: number, id: bigint): Promise<VectorRowView & { readonly fingerprint?: bigint | undefined }> {
+    const table = await this.#findTable(tableId)
+    const { client, capabilities } = this.#reader
+    // It is read first, so a write in between causes a conflict. Remote stores may be too old to compare it.
+    const fingerprint = capabilities.hosted ? await client.vectors.fingerprint(table, id) : undefined
+    return { ...(await readWholeRow(this.#reader, table, id)), fingerprint }
   }
 
   /**
@@ -92,11 +98,14 @@ export class VectorTables {
     }
   }
 
-  /** Validates and writes a row. @throws the errors of {@link preparePut} */
-  async put(...args: Parameters<VectorTables['preparePut']>): Promise<void> {
-    const { cluster, table, row } = await this.preparePut(...args)
-    const [, , replaces] = args
-    await putVector(cluster, table, row, { ifAbsent: !replaces })
+  /**
+   * Validates and writes a row.
+   * @throws the errors of {@link preparePut}; CLIENT_CONFLICT if the row no longer has the given fingerprint
+   */
+  async put(tableId: number, given: NewVectorRow, replaces: boolean, fingerprint?: bigint): Promise<void> {
+    const { cluster, table, row } = await this.preparePut(tableId, given, replaces)
+    const fingerprints = fingerprint === undefined ? undefined : new Map([[row.id, fingerprint]])
+    await putVector(cluster, table, row, { ifAbsent: !replaces, fingerprints })
   }
 
   /**
@@ -104,7 +113,7 @@ export class VectorTables {
    * row first. A replaced row keeps its scalar types and, unless it `isPartial`, its `table_data` and expiry.
    * @throws SandboxError CLIENT_KEY_EXISTS without `replaces`; INVALID_ARGUMENT for a vector that does not fit, for an index of the SQL layer, and for replacing a row whose scalar values are not read
    */
-  async preparePut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
+  async preparePut(tableId: number, row: NewVectorRow, replaces: boolean) {
     const cluster = this.#writable
     const table = await this.#writableTable(tableId, replaces)
     const { row: existingRow } = await readWholeRow(cluster, table, row.id)

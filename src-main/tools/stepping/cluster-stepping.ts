@@ -139,17 +139,16 @@ export class ClusterStepping {
 
   /**
    * Starts a traced write of a vector, which pauses at each stage. It fails if another client writes the row meanwhile.
-   * @param replaces whether it replaces the row as that is now. Otherwise the row must not exist.
+   * @param fingerprint the fingerprint of the row that it replaces. Without one, the row must not exist.
    * @throws as {@link checkVectorPut}
    */
   async putVector(
     cluster: OperatedCluster,
     table: VectorTable,
     row: VectorRow,
-    replaces = false,
+    fingerprint?: bigint,
   ): Promise<{ readonly traceId: string }> {
     await checkVectorPut(cluster, table, row)
-    const fingerprint = replaces ? await cluster.client.vectors.fingerprint(table, row.id) : undefined
     const fingerprints = new Map(fingerprint === undefined ? [] : [[row.id, fingerprint]])
     return this.#stepThrough('VectorAdd', {
       firstKey: keyOfVector(table, row.id),

@@ -35,7 +35,8 @@ it.each([
     const table = await cluster.run(client.vectors.create({ name: 'points', dimension: 1 }))
     if (exists) await cluster.run(client.vectors.put(table, [{ ...theirs, scalars: { b: 'seen', a: 1.5 } }]))
     const mine = { id: 1n, values: Float32Array.of(5) }
-    const { traceId } = await cluster.run(stepping.putVector(operated(client), table, mine, exists))
+    const fingerprint = await cluster.run(client.vectors.fingerprint(table, 1n))
+    const { traceId } = await cluster.run(stepping.putVector(operated(client), table, mine, fingerprint))
     if (other === 'a put') await cluster.run(client.vectors.put(table, [theirs]))
     if (other === 'a deletion') await cluster.run(client.vectors.delete(table, [1n]))
     expect(await cluster.stepThrough(traceId)).toHaveLength(16)

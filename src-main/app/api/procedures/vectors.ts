@@ -25,6 +25,12 @@ const putInput = rowInput.extend({
   expiresAtMs: z.int().min(1).optional(),
   tableData: z.strictObject({ tableKey: bytes, tableValue: bytes }).optional(),
   replaces: z.boolean(),
+  /** The fingerprint that the replaced row must still have, from `row`. */
+  fingerprint: z
+    .bigint()
+    .min(1n)
+    .max(2n ** 32n)
+    .optional(),
 })
 const search = z.strictObject({
   tableId: id,
@@ -72,12 +78,16 @@ export const vectorsRouter = router({
     .query(({ ctx, input }) => ctx.cluster.vectorTables.search(input.tableId, input.like, input.count)),
   put: clusterProcedure
     .input(putInput)
-    .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.cluster.vectorTables.put(tableId, row, replaces)),
+    .mutation(({ ctx, input: { tableId, replaces, fingerprint, ...row } }) =>
+      ctx.cluster.vectorTables.put(tableId, row, replaces, fingerprint),
+    ),
   /** Puts a vector like `put`, but traces the request and pauses it at each stage. Returns the trace id at once. */
-  watchPut: localProcedure.input(putInput).mutation(async ({ ctx, input: { tableId, replaces, ...newRow } }) => {
-    const { cluster, table, row } = await ctx.cluster.vectorTables.preparePut(tableId, newRow, replaces)
-    return ctx.local.stepping.putVector(cluster, table, row, replaces)
-  }),
+  watchPut: localProcedure
+    .input(putInput)
+    .mutation(async ({ ctx, input: { tableId, replaces, fingerprint, ...newRow } }) => {
+      const { cluster, table, row } = await ctx.cluster.vectorTables.preparePut(tableId, newRow, replaces)
+      return ctx.local.stepping.putVector(cluster, table, row, fingerprint)
+    }),
   /** Deletes a row and returns it. */
   delete: clusterProcedure
     .input(rowInput)

@@ -15,7 +15,7 @@ import { parseScalarCells, reportLossyScalarCells, scalarCellsJson } from '#tool
 import { useOpenOnLive } from '../use-open-on-live'
 import NumbersField from './NumbersField.vue'
 import { useVectorMessages } from './use-vector-messages'
-import { useVectorRowsStore } from './vector-rows-store'
+import { useVectorRowsStore, type ReplacedRow } from './vector-rows-store'
 import { formatVector, otherScalars, vectorNameOf, type VectorTableInfo } from './vector-text'
 
 /** The form that adds a row to a vector table, or edits `row` as it was when the form opened. */
@@ -55,7 +55,7 @@ const contentOf = ({ values, scalars = {} }: VectorRow) => formatVector(values) 
 onMounted(() => nameField.value?.focus())
 
 /** Queues the write of the form's row, unless a field is invalid. It does not wait for the cluster. */
-function submit(write: (newRow: VectorRow) => Promise<unknown>): void {
+function submit(write: (newRow: VectorRow, replaced: ReplacedRow | undefined) => Promise<unknown>): void {
   wasSubmitted.value = true
   const id = parsedId.value.value
   const numbers = parsedValues.value.value
@@ -67,8 +67,8 @@ function submit(write: (newRow: VectorRow) => Promise<unknown>): void {
   const values = `${formatVector(numbers)} ${scalarCellsJson(newRow.scalars)}`
   const description = { title: t('data.grid.row', { key: String(id) }), values }
   void vectorRows.enqueue({ tableId, id, apply: () => newRow, description }, async () => {
-    if (!isNew) await vectorRows.readUnchanged(tableId, id, (stored) => contentOf(stored) === contentOf(originalRow))
-    await write(newRow)
+    const isUnchanged = (stored: VectorRow) => contentOf(stored) === contentOf(originalRow)
+    await write(newRow, isNew ? undefined : await vectorRows.readUnchanged(tableId, id, isUnchanged))
     reportLosses((reporter) => {
       parsePastedVector(table, form.numbers, reporter)
       reportLossyScalarCells(index, originalRow ?? {}, form.others, reporter)
@@ -79,11 +79,11 @@ function submit(write: (newRow: VectorRow) => Promise<unknown>): void {
   emit('saved', id)
 }
 
-const save = () => submit((newRow) => vectorRows.put(table.tableId, newRow, !isNew))
+const save = () => submit((...rows) => vectorRows.put(table.tableId, ...rows))
 
 function saveInSteps(): void {
   const openOnLive = prepareLive()
-  submit(async (newRow) => openOnLive(await vectorRows.watchPut(table.tableId, newRow, !isNew)))
+  submit(async (...rows) => openOnLive(await vectorRows.watchPut(table.tableId, ...rows)))
 }
 </script>
 

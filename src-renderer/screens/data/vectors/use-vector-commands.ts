@@ -53,7 +53,7 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
       const failed = { title: t('data.notRestored.one', { key: String(id) }) }
       await vectorRows.enqueue({ tableId, id, apply: () => shownRow, description: failed }, async () => {
         const { row } = (await deletion) ?? {}
-        if (row !== undefined) await vectorRows.put(tableId, row, false)
+        if (row !== undefined) await vectorRows.put(tableId, row)
         notice.value = undefined
       })
     }

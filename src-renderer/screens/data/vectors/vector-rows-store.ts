@@ -59,6 +59,17 @@ function toApiRow({ id, values, scalars = {}, tableData, scalarTypes, expiresAtM
   return { id, values: [...values], scalars: Object.fromEntries(cells), tableData, scalarTypes, expiresAtMs }
 }
 
+/** A row that was read in order to replace it. With a fingerprint, the store checks that it is still the same. */
+export interface ReplacedRow {
+  readonly row: VectorRow
+  readonly fingerprint: bigint | undefined
+}
+
+const conditionOf = (replaced: ReplacedRow | undefined) => ({
+  replaces: replaced !== undefined,
+  ...(replaced?.fingerprint !== undefined && { fingerprint: replaced.fingerprint }),
+})
+
 /** The Pinia store with the loaded rows of the open vector table, and the selected row. */
 export const useVectorRowsStore = defineStore('vectorRows', () => {
   const { vectors } = useApiClient()
@@ -186,10 +197,10 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
 
   /**
    * Writes a row, updates the list, and returns the row as it is stored.
-   * @throws API errors; CLIENT_KEY_EXISTS if the id is taken and `replaces` is false.
+   * @throws API errors; CLIENT_KEY_EXISTS if the id is taken and nothing is `replaced`; CLIENT_CONFLICT if that has changed.
    */
-  async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<VectorRow> {
-    await vectors.put.mutate({ tableId, ...toApiRow(row), replaces })
+  async function put(tableId: number, row: VectorRow, replaced?: ReplacedRow): Promise<VectorRow> {
+    await vectors.put.mutate({ tableId, ...toApiRow(row), ...conditionOf(replaced) })
     // The store may convert a value, and the next edit must expect the stored one. If this read fails, the write still counts.
     const { row: storedRow = row } = await vectors.row.query({ tableId, id: row.id }).catch(() => ({ row: undefined }))
     applyChange(tableId, row.id, storedRow)
@@ -197,12 +208,16 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   /**
-   * Reads a row just before it is replaced, because the protocol has no conditional write.
+   * Reads a row just before it is replaced, because DingoDB's protocol has no conditional write.
    * @throws API errors; CLIENT_CONFLICT if the row is gone, or `isExpected` is false for it.
    */
-  async function readUnchanged(tableId: number, id: bigint, isExpected: (row: VectorRow) => boolean) {
-    const { row } = await vectors.row.query({ tableId, id })
-    if (row !== undefined && isExpected(row)) return row
+  async function readUnchanged(
+    tableId: number,
+    id: bigint,
+    isExpected: (row: VectorRow) => boolean,
+  ): Promise<ReplacedRow> {
+    const { row, fingerprint } = await vectors.row.query({ tableId, id })
+    if (row !== undefined && isExpected(row)) return { row, fingerprint }
     applyChange(tableId, id, row)
     throw new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: String(id) }))
   }
@@ -218,17 +233,17 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     expected: ScalarCells[string] | undefined,
     value: ScalarCells[string] | undefined,
   ): Promise<VectorRow> {
-    const row = await readUnchanged(
+    const replaced = await readUnchanged(
       tableId,
       id,
       ({ scalars }) => formatScalar(scalars?.[key]) === formatScalar(expected),
     )
-    return put(tableId, withScalar(row, key, value), true)
+    return put(tableId, withScalar(replaced.row, key, value), replaced)
   }
 
   /** Starts a {@link put} that pauses at each stage, and returns its trace id. */
-  async function watchPut(tableId: number, row: VectorRow, replaces: boolean): Promise<string> {
-    return (await vectors.watchPut.mutate({ tableId, ...toApiRow(row), replaces })).traceId
+  async function watchPut(tableId: number, row: VectorRow, replaced?: ReplacedRow): Promise<string> {
+    return (await vectors.watchPut.mutate({ tableId, ...toApiRow(row), ...conditionOf(replaced) })).traceId
   }
 
   /** Deletes a row and returns it. Throws if the API call fails. */

@@ -63,7 +63,12 @@ describe('a vector table', () => {
     const row = { id: 7n, values: Array.from({ length: 20 }, () => 1), scalars: { year: 1843n } }
     await cluster.run(vectors.put(tableId, row, false))
     await expect(cluster.run(vectors.put(tableId, row, false))).rejects.toMatchObject({ code: 'CLIENT_KEY_EXISTS' })
-    await cluster.run(vectors.put(tableId, { ...row, scalars: { name: 'Ada' } }, true))
+    const scalars = { z: [1.5, NaN], 10: true, 2: Uint8Array.of(1), a: '' }
+    await cluster.run(vectors.put(tableId, { ...row, scalars }, true))
+    const { fingerprint } = await cluster.run(vectors.row(tableId, 7n))
+    await cluster.run(vectors.put(tableId, { ...row, scalars: { name: 'Ada' } }, true, fingerprint))
+    const lateEdit = vectors.put(tableId, row, true, fingerprint)
+    await expect(cluster.run(lateEdit)).rejects.toMatchObject({ code: 'CLIENT_CONFLICT' })
     expect((await cluster.run(vectors.page(tableId, undefined, 5))).rows[0]?.values).toHaveLength(8)
     const { row: deleted } = await cluster.run(vectors.delete(tableId, 7n))
     expect(deleted).toEqual({ id: 7n, values: Float32Array.from(row.values), scalars: { name: 'Ada' } })
