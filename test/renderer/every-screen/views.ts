@@ -89,7 +89,7 @@ export function viewsOf({ tableId, cell, regionId, storeId, capabilities }: Subj
         within: 'cost',
       },
       keys: { address: '/metrics?view=keys', shows: /Which keys are busy.* R?\d{4}|keys ↓/ },
-      slow: { address: '/metrics?view=slow', shows: /The slowest request took \d/ },
+      slow: { address: '/metrics?view=slow', shows: /\d\d:\d\d:\d\d [\d.]+ ms/ },
     },
     workbench: {
       choice: { address: '/workbench', shows: 'Put a = 1' },
