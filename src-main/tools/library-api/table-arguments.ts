@@ -48,13 +48,13 @@ export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
   if (typeof row !== 'object' || row === null || Symbol.iterator in row)
     throw invalid('A row must be an object with the names of its columns.')
   const cells = new Map<number, Cell>()
-  for (const name in row) {
+  for (const [name, value] of Object.entries(row)) {
     const index = findColumnIndex(columns, name)
     if (index < 0) throw invalid(text('tableErrors.noColumn', { table: fullName(table), column: name }))
     if (cells.has(index)) throw duplicateNameError(name)
-    cells.set(index, cellOf(name, row[name]))
+    cells.set(index, cellOf(name, value))
   }
-  // A class can have further getters and methods, so only those with the name of a column count.
+  // A prototype can have further properties and methods, so only those with the name of a column count.
   for (const name of cells.size < columns.length ? namesInClasses(row) : []) {
     const index = findColumnIndex(columns, name)
     if (index < 0 || cells.has(index)) continue
@@ -73,8 +73,8 @@ export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
 /** Returns the names of all properties of an object and its prototypes, also hidden ones, except those of `Object`. */
 function namesInClasses(object: object): readonly string[] {
   const prototype = Object.getPrototypeOf(object) as object | null
-  // Under Jest, `Object` is not ours, so its prototype is recognized as the last one.
-  const hasClass = prototype !== null && Object.getPrototypeOf(prototype) !== null
+  // Under Jest, `Object` is not ours, so its prototype is recognized by a method.
+  const hasClass = prototype !== null && !Object.hasOwn(prototype, 'isPrototypeOf')
   return [...Object.getOwnPropertyNames(object), ...(hasClass ? namesInClasses(prototype) : [])]
 }
 

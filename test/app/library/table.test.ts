@@ -111,7 +111,7 @@ describe.each([false, true])('a table with transactional: %s', (transactional) =
           throw new Error('This is no column.')
         }
       }
-      const inherited = Object.assign(new Person(), { scores: ada.scores })
+      const inherited = Object.assign(new Person(), { scores: ada.scores, save: () => undefined })
       await table.putRow(Object.assign(Object.create(inherited), { id: 7 }))
       expect(await table.getRow(['london', 7])).toEqual(ada)
       await table.split(['london', 9])
