@@ -9,14 +9,14 @@ import { storageEngineName } from '#database/client/table-description'
 import { stillLockedError } from '#database/client/transactions/transaction-errors'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { isTransactionalKey } from '#database/model/keys/store-key'
-import { cellText, type Cell } from '#database/model/rows/cells'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '#database/rpc/errors/call-errors'
 import { text } from '#locales/tools/text'
 import type { CatalogueTable } from '../inspection/tables/catalogue'
 import type { DuplicateKeyDetector } from '../row-files/common/duplicate-key-detector'
 import type { FileRow } from '../row-files/common/read-rows'
-import { pairOfRow, rowOfPair } from '../row-files/row-files'
+import { pairOfRow } from '../row-files/row-files'
 import { checkExpiry } from './check-expiry'
+import { cutsValueShort } from './cut-values'
 import { ImportRecovery, isNodeOutage } from './import-recovery'
 
 /** A row of a file that was not imported, with the reason. */
@@ -105,7 +105,7 @@ export async function importRows(
       if (replaces && openColumn !== undefined) {
         const earlierRow = encodedRows.findLast((other) => compareBytes(other.key, key) === 0)
         const replaced = earlierRow ?? (await readWithoutTransaction([row], context)).get(line)
-        isCut = replaced !== undefined && cutsValueShort(table, replaced, row, openColumn, cells[openColumn] ?? null)
+        isCut = replaced !== undefined && cutsValueShort(table, [replaced, row], openColumn, cells[openColumn] ?? null)
       }
       row.replaces = mayReplace({ isShort: isCut }, { replaces, replacesWithShortRows })
       encodedRows.push(row)
@@ -126,21 +126,6 @@ export async function importRows(
   }
   refusedRows.sort((left, right) => left.line - right.line)
   return replaces ? explainShortRows(refusedRows) : refusedRows
-}
-
-/** Whether a row would replace the value of a column by its beginning, as 67890 by 67. `given` is the text in the file. */
-function cutsValueShort(table: CatalogueTable, stored: KeyValue, row: KeyValue, column: number, given: Cell): boolean {
-  const [before = '', after] = [stored, row].map((pair) => {
-    const cell = rowOfPair(table, pair)?.[column] ?? null
-    return cell === null ? undefined : cellText(cell)
-  })
-  // A file may spell a value in another way than an export does, as in 2019/3/25T12:00.
-  const isTime = /^(?:date|time)/.test(table.rows?.types[column]?.kind ?? '')
-  const spell = (value: string) => (isTime ? value.replace(/\D+0*(?=\d)/g, ' ') : value)
-  return (
-    before !== after &&
-    [cellText(given), after].some((start) => start !== undefined && spell(before).startsWith(spell(start)))
-  )
 }
 
 function checkValue(key: Uint8Array, value: Uint8Array): void {

@@ -64,10 +64,12 @@ describe('a file that is cut off in its last row', () => {
     ['INTEGER', '-67890', '12'],
     ['DECIMAL', '67,890', '1,5'],
     ['DECIMAL(9,2)', '67.89', '1'],
-    ['DOUBLE', '6.789e+30', '1'],
+    ['DOUBLE', '6.789e5', '1'],
+    ['DOUBLE', '-1.5E-05', '1'],
+    ['DOUBLE', '0.00000012', '2'],
     ['VARBINARY', '0xCAFE', '0x01'],
     ['DATE', '2019/3/25', '2020-01-01'],
-    ['TIMESTAMP --namespace x', '2019-03-25T12:34:56', '2020-01-01 00:00:00'],
+    ['TIMESTAMP --namespace x', '2019-03-25T01:34:56+02:00', '2020-01-01 00:00:00'],
   ])('cuts no stored %s short, and still replaces it by another value', async (type, value, other) => {
     const { replace, exported } = await withTable(`--column id:BIGINT --column v:${type}`)
     const fileWith = (end: string) => `id;v\n1;${end}`
