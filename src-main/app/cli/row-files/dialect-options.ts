@@ -41,7 +41,7 @@ export const dialectOptions = {
   'no-comments': { help: 'lines below the header that begin with # are rows' },
   dates: {
     choices: ['day-first', 'month-first'],
-    help: 'how to read dates such as 01/02/2019 (default: as other dates show)',
+    help: 'how to read dates such as 01/02/2019 (default: as their column shows)',
   },
   exact: { help: "keep the apostrophe of CSV fields such as '=1+1, which exports add for spreadsheets" },
 } as const satisfies OptionTable
@@ -94,11 +94,14 @@ function readDelimiter(options: DialectOptions): string | undefined {
 /** Returns the options for what `--create` has detected, and a later import would not detect. */
 export function detectedDialectArguments(dialect: Dialect | undefined, options: DialectOptions): readonly string[] {
   if (dialect === undefined) return []
-  const { hasHeader, hasQuotes, skippedLines, isDayFirst } = dialect
+  const { hasHeader, hasQuotes, skippedLines, dayFirstByColumn } = dialect
+  const dateOrders = new Set([...dayFirstByColumn.values()].filter((isDayFirst) => isDayFirst !== undefined))
   return [
     ...(hasHeader || options['no-header'] ? [] : ['--no-header']),
     ...(hasQuotes !== false || options['no-quotes'] ? [] : ['--no-quotes']),
-    ...(isDayFirst === undefined || options.has('dates') ? [] : ['--dates', isDayFirst ? 'day-first' : 'month-first']),
+    ...(dateOrders.size !== 1 || options.has('dates')
+      ? []
+      : ['--dates', dateOrders.has(true) ? 'day-first' : 'month-first']),
     // With --no-header, no titles are detected.
     ...(hasHeader || skippedLines === 0 || options.has('skip') ? [] : ['--skip', String(skippedLines)]),
   ]

@@ -83,7 +83,7 @@ async function printPlan(plan: TablePlan, options: ImportOptions, context: Comma
   await printResult(
     context,
     options,
-    { columns: columnViews, dialect, headerLine },
+    { columns: columnViews, dialect: { ...dialect, dayFirstByColumn: undefined }, headerLine },
     (width) => `${textTable(['COLUMN', 'TYPE', 'KEY', ''], rows, width)}\n${footer}`,
   )
   if (options.json) return

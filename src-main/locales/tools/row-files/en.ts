@@ -90,7 +90,7 @@ export const en = {
     blank: 'empty texts become NULL',
     thousands: 'stays text, because {word} in line {line} may be a whole number with a separator of thousands',
     dateOrder:
-      'stays text, because the file does not show whether the day or the month comes first; choose with --dates, or in the window',
+      'stays text, because its dates do not settle whether the day or the month comes first; choose with --dates, or in the window',
     digitsInKey: 'stays text, because a key cannot keep the digits of each number',
     longNumbers: 'stays text, because its whole numbers need more than 64 bits',
     spelling: '{word} is exported as {exported}',

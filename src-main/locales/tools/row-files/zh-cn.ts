@@ -81,7 +81,7 @@ export const zhCN: Texts<typeof en> = {
     both: '{first}；{second}',
     blank: '空文本会存为 NULL',
     thousands: '保留为文本，因为第 {line} 行 的 {word} 可能是带千位分隔符的整数',
-    dateOrder: '保留为文本，因为从文件中看不出是日在前还是月在前；请用 --dates 或在窗口中选择',
+    dateOrder: '保留为文本，因为从这些日期无法确定是日在前还是月在前；请用 --dates 或在窗口中选择',
     digitsInKey: '保留为文本，因为键无法保留每个数字原有的位数',
     longNumbers: '保留为文本，因为其中的整数超过 64 位',
     spelling: '{word} 导出为 {exported}',

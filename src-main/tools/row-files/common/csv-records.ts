@@ -94,15 +94,16 @@ function expectOneReading(record: ScannedRecord, first: ScannedRecord, dialect: 
 
 /**
  * Reads a whole CSV file, so that an import writes no row of a file that raises a question further down.
- * @returns the dialect, with the order of day and month that the file shows
+ * @returns the dialect, with the order of day and month that each column shows
  * @throws SandboxError the errors of {@link csvPages}
  */
 export async function completeDialect(file: AsyncIterable<Uint8Array>, dialect: Dialect): Promise<Dialect> {
   if (dialect.format !== 'csv') return dialect
-  const dateOrder = new DateOrderInference()
+  const dateOrders: DateOrderInference[] = []
   for await (const page of csvPages(file, dialect))
-    for (const { fields } of page) for (const field of fields) if (field !== null) dateOrder.add(field)
-  return { ...dialect, isDayFirst: dialect.isDayFirst ?? dateOrder.isDayFirst }
+    for (const { fields } of page)
+      fields.forEach((field, at) => (dateOrders[at] ??= new DateOrderInference()).add(field ?? ''))
+  return { ...dialect, dayFirstByColumn: new Map(dateOrders.map(({ isDayFirst }, at) => [at, isDayFirst])) }
 }
 
 /** Counts the lines about which an import has made one assumption, to report them in a single note. */

@@ -70,6 +70,7 @@ async function inspectFile(file: PeekableFile, overrides: DialectOverrides, expe
     skipsComments,
     hasHeader,
     isDayFirst: overrides.isDayFirst,
+    dayFirstByColumn: overrides.dayFirstByColumn ?? new Map(),
     isExact,
     nullWords,
   }

@@ -24,8 +24,10 @@ export interface Dialect extends CsvShape {
   readonly skipsComments: boolean | undefined
   /** Whether the first line of CSV names the columns. */
   readonly hasHeader: boolean
-  /** Whether the day comes first in dates such as `01/02/2019`. If it is undefined, such dates cannot be read. */
+  /** Whether the day comes first in dates such as `01/02/2019`. If it is undefined, each column must show that. */
   readonly isDayFirst: boolean | undefined
+  /** What the columns have shown about {@link isDayFirst}, by their position in CSV, or their lower-case name in JSON. */
+  readonly dayFirstByColumn: ReadonlyMap<number | string, boolean | undefined>
   /** Whether CSV fields keep the apostrophe with which an export marks texts for spreadsheets. */
   readonly isExact: boolean
   /** Words that mean NULL, such as `NA`. In CSV, a word in quotes is always text. */

@@ -5,7 +5,6 @@ import { text } from '#locales/tools/text'
 import { ambiguityError, usedWidth } from './ambiguity'
 import { uniqueColumnNames } from './column-names'
 import { csvPages, csvRecords, valuesOf, headingsOf, type CsvRecord } from './csv-records'
-import { DateOrderInference } from './day-and-month'
 import { detectDialect } from './detect-dialect'
 import type { Dialect, DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
@@ -56,7 +55,6 @@ class SchemaInference {
   headerLine: number | undefined
   /** The forms of the values that are not strings. An export of pairs has only bytes. */
   readonly #forms = new Set<'bytes' | 'other'>()
-  readonly #dateOrder = new DateOrderInference()
   /** The header, if one of its fields occurs again in its column. */
   repeatedHeader: CsvRecord | undefined
   /** The error of the first row that cannot be read. The import refuses such rows, so they do not affect the types. */
@@ -86,7 +84,6 @@ class SchemaInference {
 
   addValue(position: number, value: unknown, line: number, keepsSpaces = false): void {
     if (typeof value !== 'string') this.#forms.add(isBinaryJson(value) ? 'bytes' : 'other')
-    else this.#dateOrder.add(value)
     if (value === null) return
     this.columns[position]?.type.add(value, line, keepsSpaces)
     this.columns[position]?.key?.add(
@@ -102,18 +99,21 @@ class SchemaInference {
 
   get result(): InferredColumns {
     const { rowCount, headerLine } = this
+    const isCsv = this.dialect.format === 'csv'
+    const names = uniqueColumnNames(this.columns.map(({ heading }) => heading))
     // The scan has met no line that these would change.
     const dialect = {
       ...this.dialect,
       hasQuotes: this.dialect.hasQuotes ?? true,
       skipsComments: this.dialect.skipsComments ?? false,
-      isDayFirst: this.dialect.isDayFirst ?? this.#dateOrder.isDayFirst,
+      dayFirstByColumn: new Map(
+        this.columns.map(({ type }, at) => [isCsv ? at : (names[at] ?? '').toLowerCase(), type.dateOrder.isDayFirst]),
+      ),
     }
-    const names = uniqueColumnNames(this.columns.map(({ heading }) => heading))
     const namedColumns = this.columns
       .map((column, position) => ({
         ...column,
-        ...column.type.result(dialect.isDayFirst),
+        ...column.type.result(),
         name: names[position] ?? '',
       }))
       // In an export, this column says when the rows expire.

@@ -21,7 +21,7 @@ import { TimeZone } from '#database/model/rows/time-zone'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { BytesJson } from './cell-json'
-import { withIsoDate } from './day-and-month'
+import { DateOrderInference, withIsoDate } from './day-and-month'
 import type { Dialect } from './dialect'
 import { bytesOfJson } from './row-json'
 import { truncateForQuote } from './truncate-for-quote'
@@ -93,7 +93,7 @@ const EXACT_DIGITS: Notation = {
 }
 
 function dateNotation(pattern: string, isDayFirst?: boolean): Notation {
-  const parse = (field: string) => parseSqlDate(withIsoDate(field, { isDayFirst }))
+  const parse = (field: string) => parseSqlDate(withIsoDate(field, isDayFirst))
   return {
     ...patternNotation('DATE', new RegExp(`^${pattern}$`), (field) => parse(field) !== undefined),
     exported: (field) => formatSqlDate(parse(field) ?? 0) ?? field,
@@ -103,21 +103,16 @@ function dateNotation(pattern: string, isDayFirst?: boolean): Notation {
 
 const YEAR = String.raw`\d{4}`
 const PADDED = String.raw`\d\d`
+const ANY_WIDTH = String.raw`\d\d?`
 const UNPADDED = String.raw`[1-9]\d?`
-const DAYS_AND_MONTHS = [
-  [PADDED, PADDED],
-  [UNPADDED, UNPADDED],
-  [UNPADDED, PADDED],
-]
 
 const DATE_TIME_NOTATIONS: readonly Notation[] = [
   ...[`${YEAR}-${PADDED}-${PADDED}`, `${YEAR}/${PADDED}/${PADDED}`, `${YEAR}/${UNPADDED}/${UNPADDED}`].map((pattern) =>
     dateNotation(pattern),
   ),
-  ...DAYS_AND_MONTHS.flatMap((parts) => [
-    dateNotation([...parts, YEAR].join('[.]')),
-    ...['/', '-'].flatMap((mark) => [true, false].map((order) => dateNotation([...parts, YEAR].join(mark), order))),
-  ]),
+  ...['[.]', '/', '-'].flatMap((mark) =>
+    [true, false].map((order) => dateNotation([ANY_WIDTH, ANY_WIDTH, YEAR].join(mark), order)),
+  ),
   patternNotation(
     'TIME',
     /^(?:[01]\d|2[0-3]):\d\d:\d\d(?:\.\d+)?$/,
@@ -184,7 +179,7 @@ export const mayMeanNull = (field: string): boolean => /^(?:#?n\/?a|nan|null|non
 
 /** Returns whether a CSV field is a number, a date or a time in any notation. */
 export const looksLikeNumberOrDate = (field: string): boolean =>
-  isDecimal(field.trim()) || parseSqlTimestamp(withIsoDate(field.trim(), { isDayFirst: undefined }), UTC) !== undefined
+  isDecimal(field.trim()) || parseSqlTimestamp(withIsoDate(field.trim(), undefined), UTC) !== undefined
 
 /** Returns a value as a text column stores it. */
 export const valueAsText = (value: unknown): string => (typeof value === 'string' ? value : exactJsonText(value))
@@ -200,6 +195,7 @@ export interface InferredType {
 
 /** Collects the values of one column, and infers its type. It keeps only a few of them. */
 export class TypeInference {
+  readonly dateOrder = new DateOrderInference()
   readonly #dialect: Dialect
   readonly #isJson: boolean
   #candidates: readonly Notation[]
@@ -227,6 +223,7 @@ export class TypeInference {
    * @param keepsSpaces whether spaces around a field are part of it, as within quotes
    */
   add(given: unknown, line: number, keepsSpaces: boolean): void {
+    if (typeof given === 'string') this.dateOrder.add(given)
     if (this.#disqualifyingValue !== undefined) return
     const field = typeof given === 'string' && !this.#isJson ? (keepsSpaces ? given : given.trim()) : undefined
     if ((field ?? given) === '') {
@@ -257,11 +254,9 @@ export class TypeInference {
     }
   }
 
-  /**
-   * Returns the type. In a file with semicolons, `1.234` and `1,234` may be whole numbers, so their column stays text.
-   * @param isDayFirst the order of day and month in the file's dates, if it is known
-   */
-  result(isDayFirst: boolean | undefined): InferredType {
+  /** Returns the type. In a file with semicolons, `1.234` and `1,234` may be whole numbers, so their column stays text. */
+  result(): InferredType {
+    const isDayFirst = this.#dialect.isDayFirst ?? this.dateOrder.isDayFirst
     const possible = this.#candidates.filter((notation) => (notation.isDayFirst ?? isDayFirst) === isDayFirst)
     const inKey = this.#typeOf(possible.find(({ sqlType }) => sqlType !== EXACT_DIGITS.sqlType))
     // Whole numbers that no BIGINT can hold are usually codes.

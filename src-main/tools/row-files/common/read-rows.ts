@@ -156,7 +156,7 @@ function rowOfRecord(
   for (let index = 0; index < columnIndexes.length; index += 1) {
     const columnIndex = columnIndexes[index] as number
     const type = rows.types[columnIndex]
-    const field = standardSpelling(fields[index] ?? null, type, dialect)
+    const field = standardSpelling(fields[index] ?? null, type, dialect, index)
     const isList = field !== null && type?.isList === true
     const listError = isList ? valueCountError(field) : undefined
     if (listError !== undefined) return { line, error: listError }
@@ -173,16 +173,23 @@ function rowOfRecord(
 
 /**
  * Rewrites a text as its column's type reads it. A blank one is NULL, unless the column can store it.
+ * @param column the key of the column in `dialect.dayFirstByColumn`
  * @throws SandboxError INVALID_ARGUMENT for a date whose order of day and month is unknown
  */
-function standardSpelling(field: string | null, type: RowFormat['types'][number], dialect: Dialect): string | null {
+function standardSpelling(
+  field: string | null,
+  type: RowFormat['types'][number],
+  dialect: Dialect,
+  column: number | string,
+): string | null {
   if (field === null || type === undefined) return field
   const { kind, isList } = type
   if (!isList && (kind === 'text' || kind === 'bytes')) return field
   if (field.trim() === '') return null
   if (kind === 'date' || kind === 'timestamp') {
-    if (dialect.isDayFirst === undefined && needsDateOrder(field)) throw invalidArgument(text('rowFiles.dateOrder'))
-    return withIsoDate(field, dialect)
+    const isDayFirst = dialect.isDayFirst ?? dialect.dayFirstByColumn.get(column)
+    if (isDayFirst === undefined && needsDateOrder(field)) throw invalidArgument(text('rowFiles.dateOrder'))
+    return withIsoDate(field, isDayFirst)
   }
   return kind === 'float' || kind === 'double' || kind === 'decimal' ? withDecimalPoint(field, dialect) : field
 }
@@ -216,7 +223,9 @@ function jsonConverter(dialect: Dialect, { rows }: FileTable, onNote: ReadRowsOp
   return (value: unknown, column: number): unknown => {
     const type = rows.types[column]
     if (typeof value === 'string')
-      return dialect.nullWords.includes(value) ? null : standardSpelling(value, type, dialect)
+      return dialect.nullWords.includes(value)
+        ? null
+        : standardSpelling(value, type, dialect, rows.columns[column]?.name.toLowerCase() ?? '')
     if (value === null || rows === pairFormat || type?.kind !== 'text' || type.isList) return value
     // An export writes this for a value that it could not decode.
     if (typeof value === 'object' && 'problem' in value && 'hex' in value) return value

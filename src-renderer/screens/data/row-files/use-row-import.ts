@@ -77,7 +77,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     let dialect = await detectDialect(chosen, { ...dialectFromFileName(source.name), ...dialectOverrides }, names)
     // The preview checks the whole file, and only a file that has passed can be imported.
     if (isDry) dialect = await completeDialect(toPeekableFile(source, signal).peek(), dialect)
-    if (!signal.aborted) dialectOverrides = { ...dialectOverrides, isDayFirst: dialect.isDayFirst }
+    if (!signal.aborted) dialectOverrides = { ...dialectOverrides, dayFirstByColumn: dialect.dayFirstByColumn }
     yield* readRows(chunks, dialect, fileTable, {
       firstId,
       onNote(note) {

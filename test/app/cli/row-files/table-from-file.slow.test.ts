@@ -122,6 +122,18 @@ describe('table import --create', () => {
     expect(await exported()).toBe(file)
   })
 
+  it.each([
+    ['csv', 'id,part,eu,us,open\n1,10-25-3000,1/2/2019,01/02/2019,01/02/2019\n2,x,25/03/2019,03/25/2019,\n'],
+    [
+      'json',
+      '{"id":1,"part":"10-25-3000","EU":"1/2/2019","us":"01/02/2019","open":"01/02/2019"}\n{"id":2,"part":"x","eu":"25/03/2019","us":"03/25/2019"}\n',
+    ],
+  ])('takes the order of day and month from each column alone (%s)', async (_format, file) => {
+    const { run, exported } = withFile(file)
+    await run('--create')
+    expect(await exported()).toContain('\n1,10-25-3000,2019-02-01,2019-01-02,01/02/2019\n')
+  })
+
   it('reads the dates of a later file in the order that it shows, and else only in the given one', async () => {
     const { line, run, exported } = withFile('id,v\n1,2019-01-01\n')
     await run('--create')
@@ -130,7 +142,9 @@ describe('table import --create', () => {
     line.files.set('rows.txt', Buffer.from('id,v\n4,01/02/2019\n'))
     expect(await run()).toMatchObject({ status: 1, stderr: expect.stringContaining('--dates day-first') })
     await run('--dates', 'day-first')
-    expect(await exported()).toBe('id,v\n1,2019-01-01\n2,2019-01-02\n3,2019-01-25\n4,2019-02-01\n')
+    line.files.set('rows.txt', Buffer.from('id,v\n5,01.02.2019\n'))
+    await run('--dates', 'month-first')
+    expect(await exported()).toBe('id,v\n1,2019-01-01\n2,2019-01-02\n3,2019-01-25\n4,2019-02-01\n5,2019-01-02\n')
   })
 
   it('filters an imported column as numbers or dates, or refuses, but never as texts unless asked', async () => {
