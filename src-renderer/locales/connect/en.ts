@@ -27,7 +27,8 @@ export const en = {
   timeZone: 'Time zone',
   timeZoneHint: 'For columns of type TIMESTAMP. Empty: the time zone of the cluster.',
   secretFile: 'File with the secrets',
-  secretFileHint: 'Only for clusters of this program on other machines. The secrets themselves are never saved.',
+  secretFileHint:
+    'Only for clusters of this program that another machine, another account or a test runs. The secrets themselves are never saved.',
   colour: 'Colour',
   connect: 'Connect',
   connecting: 'Connecting …',

@@ -30,7 +30,7 @@ export const zhCN: Texts<typeof en> = {
   timeZone: '时区',
   timeZoneHint: '用于 TIMESTAMP 类型的列。留空则使用集群的时区。',
   secretFile: '密钥文件',
-  secretFileHint: '仅用于本程序在其他机器上运行的集群。密钥本身不会被保存。',
+  secretFileHint: '仅用于由其他机器、其他账户或测试运行的本程序集群。密钥本身不会被保存。',
   colour: '颜色',
   connect: '连接',
   connecting: '正在连接……',
