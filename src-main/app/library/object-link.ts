@@ -33,6 +33,8 @@ export interface LinkEnd {
   readonly root?: object
   /** Converts the result of a local function before it is sent. */
   readonly prepareResult: (result: unknown) => unknown
+  /** Converts the arguments for a method of a remote object before they are sent. */
+  readonly prepareArguments?: (target: unknown, method: string, args: readonly unknown[]) => readonly unknown[]
   /** Makes the local method for a remote one. */
   readonly wrapMethod?: (name: string, call: (args: unknown[], site: Error) => Promise<unknown>) => Method | undefined
   /** Receives whether any call awaits its answer. */
@@ -70,7 +72,7 @@ export class ObjectLink {
 
   /** Calls a method of the other end's root. @param site has the stack for the error of the call */
   callRoot(name: string, args: unknown[], site: Error): Promise<unknown> {
-    return this.#call(ROOT_ID, name, args, site)
+    return this.#call(undefined, name, args, site)
   }
 
   readonly receive = (message: LinkMessage): void => {
@@ -85,10 +87,12 @@ export class ObjectLink {
     for (const settle of this.#calls.values()) settle('reject', this.#closeError)
   }
 
-  #call(id: number, name: string, args: unknown[], site: Error): Promise<unknown> {
+  #call(target: object | undefined, name: string, given: unknown[], site: Error): Promise<unknown> {
+    const id = (target && this.#remoteIds.get(target)) ?? ROOT_ID
     return new Promise((resolve, reject) => {
       const call = ++this.#lastId
       try {
+        const args = this.#end.prepareArguments?.(target, name, given) ?? given
         this.#end.post({ kind: 'call', call, id, name, args: this.#encode(args) })
       } catch (cause) {
         throw new SandboxError(
@@ -203,7 +207,7 @@ export class ObjectLink {
 
   /** The method refers to its object, so the original stays while a user has only the method. */
   #methodOf(object: object, name: string): Method {
-    const call = (args: unknown[], site: Error) => this.#call(this.#remoteIds.get(object) ?? ROOT_ID, name, args, site)
+    const call = (args: unknown[], site: Error) => this.#call(object, name, args, site)
     return this.#end.wrapMethod?.(name, call) ?? ((...args) => call(args, new Error()))
   }
 }

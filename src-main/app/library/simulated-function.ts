@@ -14,6 +14,7 @@ import type { HandleDescription, ScanPage } from '#tools/simulation/application/
 import type { Failure, FunctionRequest, Turn, TurnResult } from '#tools/simulation/application/run-seed'
 import { decodeValue, encodeValue } from '#tools/simulation/common/application-calls'
 import { withStack } from './object-link'
+import { withPlainRows } from './plain-rows'
 import { worlds, type SimulatedWorld } from './simulated-globals'
 
 /** The readings of the time in one turn after which the function must be waiting for it to change. */
@@ -190,7 +191,7 @@ export class SimulatedFunction {
     const target = this.#handles.get(object as object) ?? ''
     let args: string
     try {
-      args = encodeValue(values, (value) => this.#handles.get(value))
+      args = encodeValue(withPlainRows(object, method, values), (value) => this.#handles.get(value))
     } catch (cause) {
       throw new SandboxError('INVALID_ARGUMENT', `An argument of ${method}() contains itself, or cannot be read.`, {
         cause,

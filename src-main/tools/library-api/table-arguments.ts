@@ -41,7 +41,7 @@ export const keysOfRow = (table: CatalogueTable, key: RowKey): PossibleKeys => (
   keys: typedRowKeys(table, cellsOfKey(table, key)),
 })
 
-/** Encodes a row from its own and inherited properties, including getters. Missing columns are NULL. */
+/** Encodes a row. Missing columns are NULL. */
 export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
   const { columns } = formatOf(table)
   assertTableWritable(table)
@@ -54,13 +54,6 @@ export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
     if (cells.has(index)) throw duplicateNameError(name)
     cells.set(index, cellOf(name, value))
   }
-  // A prototype can have further properties and methods, so only those with the name of a column count.
-  for (const name of cells.size < columns.length ? namesInClasses(row) : []) {
-    const index = findColumnIndex(columns, name)
-    if (index < 0 || cells.has(index)) continue
-    const value: unknown = row[name]
-    if (typeof value !== 'function') cells.set(index, cellOf(name, value))
-  }
   return {
     table,
     ...pairOfRow(
@@ -68,14 +61,6 @@ export function writeOfRow(table: CatalogueTable, row: TypedRow): Write {
       columns.map((_, index) => cells.get(index) ?? null),
     ),
   }
-}
-
-/** Returns the names of all properties of an object and its prototypes, also hidden ones, except those of `Object`. */
-function namesInClasses(object: object): readonly string[] {
-  const prototype = Object.getPrototypeOf(object) as object | null
-  // Under Jest, `Object` is not ours, so its prototype is recognized by a method.
-  const hasClass = prototype !== null && !Object.hasOwn(prototype, 'isPrototypeOf')
-  return [...Object.getOwnPropertyNames(object), ...(hasClass ? namesInClasses(prototype) : [])]
 }
 
 /** Returns the function that decodes a table's pairs, whose keys have no partition. */

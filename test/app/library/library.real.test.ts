@@ -126,11 +126,20 @@ describe('a cluster of the library', () => {
   it("runs a transaction in its caller's context, and takes instances of classes as rows", async () => {
     class Person {
       id = 1
+      get COLOUR() {
+        return 'teal'
+      }
+      get age() {
+        throw new Error('This is no column.')
+      }
       greet() {
         return 'Hello'
       }
     }
-    const table = await client.createTable('instances', { transactional: true, columns: { id: 'INTEGER' } })
+    const table = await client.createTable('instances', {
+      transactional: true,
+      columns: { id: 'INTEGER', colour: 'VARCHAR' },
+    })
     const storage = new AsyncLocalStorage()
     const seen = await storage.run(7, () =>
       client.transaction(async (transaction) => {
@@ -138,7 +147,9 @@ describe('a cluster of the library', () => {
         return storage.getStore()
       }),
     )
-    expect([seen, await table.getRow(1)]).toEqual([7, { id: 1 }])
+    expect([seen, await table.getRow(1)]).toEqual([7, { id: 1, colour: 'teal' }])
+    await table.putRows([Object.create({ id: 2, colour: 'red', save: () => undefined })])
+    expect(await table.getRow(2)).toEqual({ id: 2, colour: 'red' })
   })
 
   it('traces a put and a get, also at the same time', async () => {

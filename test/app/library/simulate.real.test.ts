@@ -280,7 +280,9 @@ describe('one test body', { timeout: 120_000 }, () => {
       columns: { id: 'BIGINT', $name: 'VARCHAR' },
       transactional: true,
     })
-    await people.putRows(Array.from({ length: 600 }, (_, id) => ({ id, $name: `name ${id}` })))
+    await people.putRows(
+      Array.from({ length: 600 }, (_, id) => Object.assign(Object.create({ $name: `name ${id}` }), { id })),
+    )
     await cluster.kill(await people.leaderOf(1))
     expect(cluster.nodes().filter(({ state }) => state === 'killed')).toHaveLength(1)
     expect(await people.getRow(7n)).toEqual({ id: 7n, $name: 'name 7' })

@@ -102,18 +102,6 @@ describe.each([false, true])('a table with transactional: %s', (transactional) =
         await expect(table.putRow(row as never)).rejects.toMatchObject(invalid)
       await expect(table.getRow('london')).rejects.toMatchObject(invalid)
       await expect(table.putRows([ada, { city: 'rome' }])).rejects.toMatchObject({ ...invalid, details: { index: 1 } })
-      class Person {
-        city = 'london'
-        get BORN() {
-          return ada.born
-        }
-        get age() {
-          throw new Error('This is no column.')
-        }
-      }
-      const inherited = Object.assign(new Person(), { scores: ada.scores, save: () => undefined })
-      await table.putRow(Object.assign(Object.create(inherited), { id: 7 }))
-      expect(await table.getRow(['london', 7])).toEqual(ada)
       await table.split(['london', 9])
       expect(await table.regions()).toHaveLength(3)
       expect(await table.leaderOf(['london', 7])).toBe((await table.regions())[0]?.leader)

@@ -24,7 +24,7 @@ export interface RowColumn {
 export const isVisibleColumn = ({ isHidden, keyPosition }: RowColumn): boolean => !isHidden || keyPosition !== undefined
 
 /** Returns the index of a column, or -1. As in SQL, names are case-insensitive. */
-export function findColumnIndex(columns: readonly RowColumn[], name: string): number {
+export function findColumnIndex(columns: ReadonlyArray<Pick<RowColumn, 'name'>>, name: string): number {
   // Other clients can create columns whose names differ only in their case.
   const exactIndex = columns.findIndex((column) => column.name === name)
   return exactIndex >= 0 ? exactIndex : columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase())
