@@ -24,7 +24,7 @@ export const en = {
     noNot: 'A filter has no parentheses and no "not", except in "is not null".',
     isNull: 'Use "is null" or "is not null". For the text NULL, put it in double quotes.',
     textOrder:
-      'To compare texts, put the value in double quotes: "{value}". To compare numbers or dates, import the rows into a table where this column has such a type, as with --column NAME:DECIMAL.',
+      'To compare texts, put the value in double quotes: "{value}". To compare numbers or dates, import the rows into a new table where this column has a type such as DOUBLE or DATE. Its values must then be plain numbers or dates.',
     narrow: 'A condition on the key narrows the range.',
     columns: 'Its columns are {names}.',
     lists: 'Use "contains" with one element, "is null" or "is not null".',

@@ -24,7 +24,7 @@ export const zhCN: Texts<typeof en> = {
     noNot: '筛选条件不支持括号；除“is not null”外也不支持“not”。',
     isNull: '请使用“is null”或“is not null”。如果要找文本 NULL，请给它加上双引号。',
     textOrder:
-      '要按文本比较，请给值加上英文双引号："{value}"。要按数字或日期比较，请把这些行导入该列为相应类型的表，例如使用 --column NAME:DECIMAL。',
+      '要按文本比较，请给值加上英文双引号："{value}"。要按数字或日期比较，请把这些行导入一张新表，并让该列使用 DOUBLE 或 DATE 等类型。此时它的值必须是纯数字或日期。',
     narrow: '添加针对 key 的条件可以缩小范围。',
     columns: '它的列有 {names}。',
     lists: '请使用“contains”加一个元素，或使用“is null”、“is not null”。',

@@ -61,7 +61,7 @@ it('keeps all that follows NAME= as the value in a search', () => {
 
 it('parses what it has formatted, whatever the names and values are', () => {
   const word = fc.string({
-    unit: fc.constantFrom(' ', '"', "'", '=', '<', '!', 'a', '\n', 'and', 'or', 'null', 'is', 'contains'),
+    unit: fc.constantFrom(' ', '"', "'", '=', '<', '!', 'a', '1', '\n', 'and', 'or', 'null', 'is', 'contains'),
   })
   const condition = fc
     .record({ column: word, operator: fc.constantFrom(...operators), value: word })
@@ -76,6 +76,8 @@ it.each([
   ['>', ' 50', 'v > 50', '50'],
   ['>', '"50"', 'v > "50"', '"50"'],
   ['<=', '25/03/2019', 'v <= 25/03/2019', '25/03/2019'],
+  ['>', '$50', 'v > $50', '$50'],
+  ['>', 'Dec 15, 2019', 'v > Dec 15, 2019', 'Dec 15, 2019'],
   ['=', '"50"', 'v = """50"""', '"50"'],
 ] as const)('lets a form say whether a number is meant as a text: %s %s', (operator, value, filter, shown) => {
   expect(formatConditions([conditionOfField({ column: 'v', operator, value })])).toBe(filter)

@@ -33,13 +33,15 @@ export const REMOTE_ROWS_PER_REQUEST = 2_000
 /** Whether an operator compares with a value. */
 export const takesValue = (operator: Operator): boolean => !operator.startsWith('is ')
 
-/** Matches numbers, dates and times in the usual notations. */
-const NUMBER_OR_DATE =
-  /^(?:[+-]?[.,]?\d+(?:[.,]\d*)*(?:e[+-]?\d+)?|(?:\d+(?:[/.-]\d+){1,2}[ T]?)?(?:\d+:\d[\d:. Z+-]*)?(?<=.))$/i
+/** Matches the beginning of a number, an amount, a date or a time, such as `-1`, `$50`, `9%`, `15-Dec-2019` or `Dec 15`. */
+const NUMBER_OR_DATE = /^(?:[-+(.,\p{Sc}]+ ?)?\d|^(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\.?[ -]\d/iu
 
 /** Whether a condition asks for the order of a number or a date. Texts have another order: "9" is greater than "50". */
 export const ordersByNumber = ({ operator, value }: Condition): boolean =>
-  /^[<>]/.test(operator) && NUMBER_OR_DATE.test(value)
+  /^[<>]/.test(operator) &&
+  NUMBER_OR_DATE.test(value) &&
+  !NEEDS_QUOTES.test(value) &&
+  !/\s(?:$|(?:and|or)(?!\S))/i.test(value)
 
 const OPERATOR = String.raw`<=|>=|<>|!=|==|[=<>]|\scontains(?![^\s"'])|\sis\s+(?:not\s+)?null(?!\S)`
 /** Matches the name of a column, in quotes or plain, and an operator. */
@@ -109,7 +111,7 @@ export const formatConditions = (conditions: readonly Condition[]): string =>
     .map((condition) => {
       const { column, operator, value, isQuoted } = condition
       if (!takesValue(operator)) return `${quote(column)} ${operator}`
-      const literal = !ordersByNumber(condition) ? quote(value) : isQuoted === true ? `"${value}"` : value
+      const literal = !ordersByNumber(condition) ? quote(value) : isQuoted === true ? inQuotes(value) : value
       return `${quote(column)} ${operator} ${literal}`
     })
     .join(' and ')
@@ -125,7 +127,9 @@ export function conditionOfField(typed: Condition): Condition {
 }
 
 const quote = (word: string): string =>
-  /^(?!(?:and|or|null|is|contains)$)[\p{L}\p{N}_.:-]+$/iu.test(word) ? word : `"${word.replaceAll('"', '""')}"`
+  /^(?!(?:and|or|null|is|contains)$)[\p{L}\p{N}_.:-]+$/iu.test(word) ? word : inQuotes(word)
+
+const inQuotes = (word: string): string => `"${word.replaceAll('"', '""')}"`
 
 /** Creates the error INVALID_ARGUMENT for a filter. `details.field` tells it from the errors of a scan. */
 export const invalidFilter = (message: Text, advice?: Text): SandboxError =>
