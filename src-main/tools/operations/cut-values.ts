@@ -41,7 +41,8 @@ function mayContinueAs(start: string, whole: string, kind: ValueKind | undefined
     case 'time':
       return numbersOf(whole).startsWith(numbersOf(start))
     default:
-      return whole.startsWith(start)
+      // An export marks some texts with an apostrophe, which an import removes only before a whole such text.
+      return whole.startsWith(start) || whole.startsWith(start.replace(/^'/, ''))
   }
 }
 

@@ -26,7 +26,7 @@ export interface Dialect extends CsvShape {
   readonly hasHeader: boolean
   /** Whether the day comes first in dates such as `01/02/2019`. If it is undefined, each column must show that. */
   readonly isDayFirst: boolean | undefined
-  /** What the columns have shown about {@link isDayFirst}, by their position in CSV, or their lower-case name in JSON. */
+  /** The value of {@link isDayFirst} that each column has shown, by its position in CSV, or its lower-case name in JSON. */
   readonly dayFirstByColumn: ReadonlyMap<number | string, boolean | undefined>
   /** Whether CSV fields keep the apostrophe with which an export marks texts for spreadsheets. */
   readonly isExact: boolean

@@ -10,7 +10,7 @@ import type { Dialect, DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
 import { pairFormat } from './file-table'
 import { errorInLine, type PeekableFile } from './file-text'
-import { judgeFirstRow } from './infer-header'
+import { hasFormOfData, judgeFirstRow } from './infer-header'
 import { KeyCandidate, keyRank } from './infer-key'
 import { looksLikeNumberOrDate, TypeInference, valueAsText, type InferredType } from './infer-type'
 import { jsonRecords } from './json-records'
@@ -162,8 +162,10 @@ async function detectHeader(file: PeekableFile, dialect: Dialect): Promise<boole
     const fields = valuesOf(record, dialect).map((field) => field && [...field.slice(0, 100)].join(''))
     if (sample.push({ ...record, fields }) === HEADER_SAMPLE_ROWS) break
   }
-  const verdict = judgeFirstRow(sample.map(({ fields }) => fields))
-  if (verdict === 'unclear' && sample[0] !== undefined) throw ambiguityError('header', dialect.delimiter, sample[0])
+  const rows = sample.map(({ fields }) => fields)
+  const verdict = judgeFirstRow(rows)
+  const isUnclear = verdict === 'unclear' || (verdict === 'text' && hasFormOfData(rows))
+  if (isUnclear && sample[0] !== undefined) throw ambiguityError('header', dialect.delimiter, sample[0])
   return verdict !== 'data'
 }
 
@@ -200,7 +202,7 @@ async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInfe
           inference.headerLine = record.line
           header = record
           headingWords = valuesOf(record, dialect).map((field) =>
-            field?.trim() && !looksLikeNumberOrDate(field) ? field : undefined,
+            field?.trim() && !looksLikeNumberOrDate(field) ? field.trim() : undefined,
           )
           continue
         }
@@ -208,7 +210,7 @@ async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInfe
       while (inference.columns.length < usedWidth(record.fields)) inference.addColumn(null, record.line)
       inference.rowCount += 1
       for (const [at, field] of valuesOf(record, dialect).entries()) {
-        if (field === headingWords[at]) inference.repeatedHeader = header
+        if (field !== null && field.trim() === headingWords[at]) inference.repeatedHeader = header
         inference.addValue(at, field, record.line, field !== record.fields[at] || record.quotedPositions.includes(at))
       }
     }

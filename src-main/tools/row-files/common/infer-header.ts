@@ -39,3 +39,17 @@ export function judgeFirstRow([firstRow = [], ...rows]: ReadonlyArray<ReadonlyAr
   const hasSimilarValue = below.some((value) => /^(?:[4-9]\d\d|\d{4})\b/.test(value))
   return hasSimilarValue || (tops.length === 1 && alike[0]?.index === 0) ? 'unclear' : 'header'
 }
+
+/** Whether a field of the first row has digits and the form of most values below it, as `A001` above `A002`, or `$5` above `$12`. */
+export function hasFormOfData([firstRow = [], ...rows]: ReadonlyArray<ReadonlyArray<string | null>>): boolean {
+  const formOf = (field: string) =>
+    field
+      .trim()
+      .replace(/\p{L}+/gu, 'a')
+      .replace(/\d+/g, '0')
+  return firstRow.some((top, index) => {
+    if (!isPresent(top) || !/\d/.test(top)) return false
+    const values = rows.map((fields) => fields[index]).filter(isPresent)
+    return values.filter((value) => formOf(value) === formOf(top)).length > values.length / 2
+  })
+}

@@ -67,6 +67,7 @@ describe('a file that is cut off in its last row', () => {
     ['DOUBLE', '6.789e5', '1'],
     ['DOUBLE', '-1.5E-05', '1'],
     ['DOUBLE', '0.00000012', '2'],
+    ['VARCHAR', "'007", 'x'],
     ['VARBINARY', '0xCAFE', '0x01'],
     ['DATE', '2019/3/25', '2020-01-01'],
     ['TIMESTAMP --namespace x', '2019-03-25T01:34:56+02:00', '2020-01-01 00:00:00'],
