@@ -12,7 +12,7 @@ import { useStepRequests } from './step-request'
 import { useTableCreation } from './table-creation'
 
 const EXAMPLE_KEY = 'ada'
-/** Each example write has a new value. Otherwise a lost write could not be told from one that has succeeded. */
+/** Each example write has a new value. Otherwise a lost write would look like one that has succeeded. */
 const exampleValue = (number: number) => (number === 1 ? 'blue' : `blue #${number}`)
 /** The example keys, one for each region of the example table. */
 const EXAMPLE_KEYS = [EXAMPLE_KEY, 'hedy', 'niklaus']

@@ -6,7 +6,7 @@ import { longestWaitOf, type SlowRequest } from '#tools/inspection/slow-requests
 import { useSlowRequestsRoute } from './slow-requests-route'
 import { causeOfLatency, commonFailureOf, type ErrorSpike, type LatencySpike } from './spike'
 
-/** What the list of requests says about the figure that the user has clicked, or else about itself. */
+/** The explanation of the figure that the user has clicked, or else a summary of the listed requests. */
 export interface Explanation {
   readonly headline: string
   /** The cause, or that it is unknown. It can be empty. */
