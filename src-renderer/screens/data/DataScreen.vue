@@ -15,6 +15,7 @@ import { boundsOf, isSqlKey } from '#renderer/parts/tables/key-ranges'
 import { useRowStore } from '#renderer/parts/tables/row-store'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useRegions } from '#renderer/parts/tables/use-regions'
+import { runCommand } from '#renderer/services/commands/run-command'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
@@ -78,9 +79,12 @@ const node = computed(() => regions.detail.value?.table ?? tables.tablesById.get
 const { table: vectors, hasVectors, ...vectorTableState } = useVectorTable(tableId, node, regions)
 const hasDocuments = computed(() => node.value?.rowFormat === 'documents')
 const listedTable = computed(() => (table.value === 'new' ? undefined : table.value))
+/** Whether the open table's definition is still unknown. The form of a new row needs it. */
+const lacksDefinition = computed(() => tableId.value !== undefined && regions.detail.value === undefined)
 const list = useRowList(
   () => (hasVectors.value || hasDocuments.value ? undefined : listedTable.value),
-  () => regions.segments.value,
+  // Rows invite the user to type, so they wait for the definition. If it cannot be read, they are listed without it.
+  () => (lacksDefinition.value && tables.detailError === undefined ? [] : regions.segments.value),
   () => where.value,
 )
 const rowsView = useTemplateRef<InstanceType<typeof RowsView>>('rowsView')
@@ -143,10 +147,21 @@ const showsRows = computed(() => listedTable.value !== undefined && view.value =
 const needsFullWidth = computed(() => hasColumns.value && !isAdding.value && selection.marked.value.size === 0)
 const hasAside = computed(() => showsRows.value && !needsFullWidth.value)
 
+/** The cluster and the table whose definition is being read. */
+let definitionRequest: string | undefined
+async function loadDefinition(id: number): Promise<void> {
+  const request = `${session.generation} ${id}`
+  // Each overview would restart a slow first read, which then never ends.
+  if (request === definitionRequest && lacksDefinition.value) return
+  definitionRequest = request
+  await tables.loadDetail(id)
+  if (definitionRequest === request) definitionRequest = undefined
+}
+
 function load(): void {
   void keyLineStore.open(tableId.value, regionId.value)
   void tables.load()
-  if (tableId.value !== undefined) void tables.loadDetail(tableId.value)
+  if (tableId.value !== undefined) void loadDefinition(tableId.value)
 }
 watch([() => session.generation, tableId], load, { immediate: true })
 // Reload with each overview, because leaders, sizes and tables may have changed.
@@ -258,6 +273,7 @@ const tableFromFile = () => transfers.value?.tableFromFile()
 provideDataCommands({
   canWrite,
   whyReadOnly,
+  lacksDefinition,
   selection,
   canUndo: changes.canUndo,
   add,
@@ -364,7 +380,7 @@ provideDataCommands({
           :changes
           @select="selectRows"
           @open="isDrawerOpen = true"
-          @add="add"
+          @add="runCommand('data.add')"
           @where="updateQuery({ where: $event || undefined, key: undefined }, 'push')"
           @save-all="(saved, conditions) => transfers?.saveAll(saved, conditions)"
           @import-rows="transfers?.importRows($event)"
@@ -403,7 +419,6 @@ provideDataCommands({
         <RowFormPane
           v-else-if="isAdding || editedRow"
           :key="editedRow?.key.text ?? ''"
-          :table-id
           :detail="regions.detail.value"
           :row="editedRow"
           :focused-column

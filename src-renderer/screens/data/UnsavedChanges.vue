@@ -21,7 +21,11 @@ const failures = computed(() =>
   pending.failed
     .filter(isOfTable)
     .toReversed()
-    .flatMap((change) => (change.failure ? { change, ...change.failure } : [])),
+    .flatMap((change) => {
+      if (change.failure === undefined) return []
+      const { title, values, conflict, warning, ...rest } = change.failure
+      return { ...rest, change, title: title(), values: values?.(), conflict: conflict?.(), warning: warning?.() }
+    }),
 )
 
 function decide(change: PendingChange, retry?: () => void): void {
@@ -41,7 +45,7 @@ function decide(change: PendingChange, retry?: () => void): void {
     >
       <div class="row wrap gap-2">
         <strong>{{ title }}</strong>
-        <code class="grow one-line copyable">{{ values === undefined ? '' : `= ${values}` }}</code>
+        <code class="grow one-line copyable">{{ values ? `= ${values}` : '' }}</code>
         <ActionButton v-if="retry" @click="decide(change, retry)">{{
           t(
             conflict
@@ -55,7 +59,7 @@ function decide(change: PendingChange, retry?: () => void): void {
       </div>
       <p v-if="error" class="alarm">{{ errorMessageOf(t, error) }}</p>
       <p v-if="warning" class="alarm">{{ warning }}</p>
-      <WriteConflictNote v-if="conflict" :conflict />
+      <WriteConflictNote v-if="conflict && !error" :conflict />
       <template v-if="strayText !== undefined">
         <p class="alarm">{{ t('data.grid.strayWhy') }}</p>
         <textarea class="control mono" readonly aria-live="off" :aria-label="title" :value="strayText" />

@@ -11,6 +11,7 @@ interface DataActions {
   readonly canWrite: Readonly<Ref<boolean>>
   /** The reason why the open table cannot be changed, if there is one. */
   readonly whyReadOnly: Readonly<Ref<string | undefined>>
+  readonly lacksDefinition: Readonly<Ref<boolean>>
   readonly selection: RowSelection
   readonly canUndo: Readonly<Ref<boolean>>
   readonly add: () => Promise<void>
@@ -43,7 +44,7 @@ export function provideDataCommands(actions: DataActions): void {
         title: () => t('data.addRow'),
         group: 'edit',
         keys: ['Mod+I', 'N'],
-        unavailable: refusalOfTable,
+        unavailable: () => refusalOfTable() ?? (actions.lacksDefinition.value ? t('data.noDefinitionYet') : undefined),
         run: actions.add,
       },
       {

@@ -1,5 +1,6 @@
 // The changes that the user has made on Data, and that the cluster has not confirmed. The list shows them at once, so each
-// key meets the same rows and values however slow the cluster is. A change that fails stays until the user decides.
+// key meets the same rows and values however slow the cluster is. A change that fails stays until the user decides,
+// or until later changes have saved other values in its place.
 
 import { defineStore } from 'pinia'
 import { computed, shallowReactive, watch } from 'vue'
@@ -22,19 +23,22 @@ export interface PendingRow {
   readonly key: KeyView
   /** The whole row, if the change adds or restores it, or null if it deletes it. */
   readonly whole?: PairView | null | undefined
+  /** Whether the change adds the row. It then never covers a stored row with the same key. */
+  readonly isAddition?: boolean | undefined
   readonly cells?: CellValues
 }
 
-/** The reason why a change was not saved. */
+/** The reason why a change was not saved. Its texts are functions, so that they follow the language and the rows. */
 export interface ChangeFailure {
   /** Names the change, such as `age of the row 7`. */
-  readonly title: string
+  readonly title: () => string
   /** A preview of the values. */
-  readonly values?: string
+  readonly values?: (() => string) | undefined
   readonly error?: SerializedSandboxError
-  readonly conflict?: WriteConflict
+  /** Compares the change with the stored row. The list then shows the stored row, because a further edit would replace it. */
+  readonly conflict?: (() => WriteConflict) | undefined
   /** Says what the change would lose, for which it needs the user's consent. */
-  readonly warning?: string
+  readonly warning?: () => string
   /** The text that the user has typed while the cursor's row was not listed. */
   readonly strayText?: string
   /** Makes the change again. After a conflict, it overwrites the stored value. */
@@ -43,6 +47,7 @@ export interface ChangeFailure {
 
 /** A change that is not saved yet. Its fields are reactive. */
 export interface PendingChange {
+  /** Its place in the order of the user's changes, which it keeps when it is made again. */
   readonly id: number
   /** The list in which the user has made it. */
   readonly table: TableChoice | undefined
@@ -50,9 +55,39 @@ export interface PendingChange {
   failure?: ChangeFailure | undefined
   /** Whether the user has given it up, or made it again. */
   isDiscarded?: boolean
+  isUndone?: boolean
+  /** The rows that later changes have saved since. */
+  savedLater: readonly Effect[]
 }
 
-function applyRow(pair: PairView | undefined, { whole, cells }: PendingRow): PairView | undefined {
+interface Effect {
+  readonly change: PendingChange
+  readonly row: PendingRow
+}
+
+const hexOf = ({ key }: PendingRow) => bytesToHex(key.bytes)
+
+function groupByKey(effects: readonly Effect[]): ReadonlyMap<string, readonly Effect[]> {
+  const groups = new Map<string, readonly Effect[]>()
+  for (const effect of effects) groups.set(hexOf(effect.row), [...(groups.get(hexOf(effect.row)) ?? []), effect])
+  return groups
+}
+
+/** Returns the rows of a change without the cells and rows that later changes have saved, and that it must not overwrite. */
+export function remainingRows({ rows, savedLater }: PendingChange): readonly PendingRow[] {
+  if (savedLater.length === 0) return rows
+  const laterByKey = groupByKey(savedLater.filter(({ change }) => change.isUndone !== true))
+  return rows.flatMap((row) => {
+    const later = laterByKey.get(hexOf(row))?.map((effect) => effect.row) ?? []
+    if (later.some(({ whole }) => whole !== undefined)) return []
+    if (row.whole !== undefined || !row.cells?.size) return row
+    const cells = new Map([...row.cells].filter(([source]) => !later.some((each) => each.cells?.has(source))))
+    return cells.size === 0 ? [] : { ...row, cells }
+  })
+}
+
+function applyRow(pair: PairView | undefined, { whole, cells, isAddition }: PendingRow): PairView | undefined {
+  if (isAddition && pair !== undefined) return pair
   const base = whole === undefined ? pair : (whole ?? undefined)
   if (base === undefined || cells === undefined) return base
   const { row } = base
@@ -68,25 +103,29 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
   const session = useSessionStore()
   const rowsStore = useRowsStore()
   const changes = shallowReactive(new Set<PendingChange>())
+  /** The changes that still have something to save. The others return if the later change is undone. */
+  const unsaved = computed(() =>
+    [...changes]
+      .filter((change) => change.rows.length === 0 || remainingRows(change).length > 0)
+      .sort((one, other) => one.id - other.id),
+  )
   let lastId = 0
   watch(
     () => session.generation,
     () => changes.clear(),
   )
   askBeforeLeavingCluster(
-    () => changes.size > 0,
+    () => unsaved.value.length > 0,
     () => changes.clear(),
   )
 
-  const byKey = computed(() => {
-    const effects = new Map<string, Array<{ readonly change: PendingChange; readonly row: PendingRow }>>()
-    for (const change of changes)
-      for (const row of change.rows) {
-        const hex = bytesToHex(row.key.bytes)
-        effects.set(hex, [...(effects.get(hex) ?? []), { change, row }])
-      }
-    return effects
-  })
+  const byKey = computed(() =>
+    groupByKey(
+      unsaved.value
+        .filter(({ failure }) => failure?.conflict === undefined)
+        .flatMap((change) => remainingRows(change).map((row) => ({ change, row }))),
+    ),
+  )
   const effectsOn = (key: KeyView) => (byKey.value.size === 0 ? [] : (byKey.value.get(bytesToHex(key.bytes)) ?? []))
 
   /** Returns a row as the user sees it, or undefined if there is none. */
@@ -95,7 +134,8 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
 
   /** Returns the latest change that has a value for a cell. */
   const changeAt = (key: KeyView, source: ListColumn['source']) =>
-    effectsOn(key).findLast(({ row }) => row.cells?.has(source))?.change
+    effectsOn(key).findLast(({ row }) => row.cells?.has(source) && !(row.isAddition && rowsStore.find(key.bytes)))
+      ?.change
 
   /** The list as the user sees it. Only the cluster can say whether a new row matches a filter by value. */
   const regions = computed((): readonly RegionRows[] => {
@@ -115,28 +155,26 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
     })
   })
 
-  /** Forgets the failed edits of cells for which the user has typed other values since. */
-  function dropOutdatedFailures(): void {
-    for (const change of changes) {
-      const [row, ...others] = change.rows
-      if (change.failure === undefined || row?.cells === undefined || row.whole !== undefined) continue
-      const sources = [...row.cells.keys()]
-      if (others.length === 0 && sources.length > 0 && sources.every((source) => changeAt(row.key, source) !== change))
-        changes.delete(change)
-    }
-  }
-
-  function add(table: TableChoice | undefined, rows: readonly PendingRow[]): PendingChange {
-    const change = shallowReactive({ id: (lastId += 1), table, rows })
+  /** @param retried the failed change that this one makes again */
+  function add(table: TableChoice | undefined, rows: readonly PendingRow[], retried?: PendingChange): PendingChange {
+    const { id = (lastId += 1), savedLater = [] } = retried ?? {}
+    const change = shallowReactive({ id, table, rows, savedLater })
     changes.add(change)
-    dropOutdatedFailures()
     return change
   }
 
-  /** Ends a change after the cluster has answered. It stays if it has a failure. */
-  function settle(change: PendingChange): void {
+  /**
+   * Ends a change after the cluster has answered. It stays if it has a failure.
+   * @param savedRows the rows that it has saved
+   */
+  function settle(change: PendingChange, savedRows: readonly PendingRow[] = []): void {
     if (change.failure === undefined) changes.delete(change)
-    else dropOutdatedFailures()
+    const effects = savedRows.map((row) => ({ change, row }))
+    for (const earlier of changes) {
+      if (earlier.id >= change.id) continue
+      const keys = new Set(earlier.rows.map(hexOf))
+      earlier.savedLater = earlier.savedLater.concat(effects.filter(({ row }) => keys.has(hexOf(row))))
+    }
   }
 
   function discard(change: PendingChange): void {
@@ -144,7 +182,7 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
     changes.delete(change)
   }
 
-  const failed = computed(() => [...changes].filter(({ failure }) => failure !== undefined))
+  const failed = computed(() => unsaved.value.filter(({ failure }) => failure !== undefined))
   const isSaving = (key: KeyView) => effectsOn(key).some(({ change }) => change.failure === undefined)
 
   return { regions, failed, rowAt, changeAt, isSaving, add, settle, discard }

@@ -144,7 +144,13 @@ watch(
       rows="1"
       spellcheck="false"
       :readonly="cell.isLoading && usesCaret"
-      :placeholder="cell.input.isNull ? 'NULL' : t(cell.isLoading ? 'data.grid.loading' : 'data.column.empty')"
+      :placeholder="
+        cell.input.isNull
+          ? 'NULL'
+          : cell.isLoading && cell.error
+            ? ''
+            : t(cell.isLoading ? 'data.grid.loading' : 'data.column.empty')
+      "
       :aria-label="t('data.grid.field', { column: cell.column.name, key: keyName(cell.pair.key) })"
       :aria-invalid="cell.error ? true : undefined"
       :aria-describedby="id"

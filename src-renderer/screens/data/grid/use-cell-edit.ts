@@ -13,7 +13,9 @@ import {
   type CellInput,
 } from '#renderer/parts/tables/cell-input'
 import { hasOnlyReadableCells, useRowStore, type SeenValue, type StoredValue } from '#renderer/parts/tables/row-store'
-import { runAction, runCommand } from '#renderer/services/commands/run-command'
+import { formatBinding } from '#renderer/services/commands/key-binding'
+import { onMac } from '#renderer/services/commands/platform'
+import { runCommand } from '#renderer/services/commands/run-command'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
@@ -61,6 +63,7 @@ export function useCellEdit(
   const update = (change: Partial<EditedCell>) => void (cell.value &&= { ...cell.value, ...change })
   const close = () => void (cell.value = undefined)
   const refuse = (text: string) => void (notice.value = { kind: 'reason', title: t('data.grid.edit'), text })
+  const needsForm = () => t('data.grid.needsForm', { keys: formatBinding('Mod+E', onMac) })
 
   /**
    * Opens the editor, or says why not. A value that is too long or has no single column opens the row's form.
@@ -77,7 +80,7 @@ export function useCellEdit(
     const field = fieldOf({ value: isShortened ? truncateUtf8(value, value.length - 1) : value, row }, column)
     if (field === undefined || (isShortened && valueBytes > MAX_EDITED_BYTES)) {
       // The form would lose the first character, and take only the next ones.
-      return isTyped ? refuse(t('data.grid.needsForm')) : void runCommand('data.edit')
+      return isTyped ? refuse(needsForm()) : void runCommand('data.edit')
     }
     const shown = isShortened ? inputOfCell('') : field.input
     const input = isTyped ? withTypedText(shown, typed, false) : shown
@@ -86,18 +89,24 @@ export function useCellEdit(
     if (isLoading) void loadWholeValue(cell.value)
   }
 
-  /** Fills the editor, unless the user has closed it or typed another value meanwhile. */
+  /**
+   * Fills the editor, unless the user has closed it or typed another value meanwhile. If that is not possible, the editor
+   * stays open and says why, because an answer must not move the focus.
+   */
   async function loadWholeValue(opened: EditedCell): Promise<void> {
-    await runAction(t('data.grid.edit'), async () => {
-      await changes.settled()
-      const whole = await rowStore.wholeValueOf(opened.pair)
-      if (cell.value !== opened) return
-      if (whole.value === undefined) return refuse(t('data.noSuchKey'))
-      const field = fieldOf(whole, opened.column)
-      if (field === undefined) void runCommand('data.edit')
-      else update({ ...field, isLoading: false, seen: rowStore.see(opened.pair, whole.value) })
-    })
-    if (cell.value === opened) close()
+    const change = await readField(opened).catch((thrown: unknown) => ({
+      error: errorMessageOf(t, toApiError(thrown)),
+    }))
+    if (cell.value === opened) update(change)
+  }
+
+  async function readField({ pair, column }: EditedCell): Promise<Partial<EditedCell>> {
+    await changes.settled()
+    const whole = await rowStore.wholeValueOf(pair)
+    if (whole.value === undefined) return { error: t('data.noSuchKey') }
+    const field = fieldOf(whole, column)
+    if (field === undefined) return { error: needsForm() }
+    return { ...field, isLoading: false, seen: rowStore.see(pair, whole.value) }
   }
 
   function fieldOf({ value, row }: StoredValue, { source }: PlacedColumn) {
@@ -141,5 +150,5 @@ export function useCellEdit(
     return true
   }
 
-  return { cell, isChanged, whyReadOnly, begin, update, save, close, refuse }
+  return { cell, isChanged, whyReadOnly, begin, update, save, close, refuse, needsForm }
 }

@@ -17,7 +17,7 @@ export function useStrayKeys(table: () => TableChoice | undefined) {
 
   function add(typed: string): void {
     const kept = isActive.value && change.value ? change.value : pending.add(table(), [])
-    kept.failure = { title: t('data.grid.stray'), strayText: (kept.failure?.strayText ?? '') + typed }
+    kept.failure = { title: () => t('data.grid.stray'), strayText: (kept.failure?.strayText ?? '') + typed }
     change.value = kept
   }
 

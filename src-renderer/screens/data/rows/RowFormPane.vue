@@ -4,15 +4,13 @@ import { useI18n } from 'vue-i18n'
 import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
 import { hasOnlyReadableCells } from '#renderer/parts/tables/row-store'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
-import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { TableDetail } from '#tools/inspection/tables/table-view-types'
 import RowForm from './RowForm.vue'
 import type { RowWrite } from './use-row-write'
 
-/** The right column while the user adds a row, or edits `row`. `tableId` is undefined in the list of all keys. */
-const { tableId, detail, row } = defineProps<{
-  tableId: number | undefined
+/** The right column while the user adds a row, or edits `row`. `detail` is undefined in the list of all keys. */
+const { detail, row } = defineProps<{
   detail: TableDetail | undefined
   row: PairView | undefined
   focusedColumn: number | undefined
@@ -34,8 +32,7 @@ const table = computed(() => {
 
 <template>
   <h2 class="headline one-line" :class="{ mono: row }">{{ row ? keyName(row.key) : t('data.addRow') }}</h2>
-  <LoadingNote v-if="!row && tableId !== undefined && !detail" :text="t('data.loading')" />
-  <p v-else-if="!row && detail && !detail.newRows">{{ t('data.form.unknownPartitions') }}</p>
+  <p v-if="!row && detail && !detail.newRows">{{ t('data.form.unknownPartitions') }}</p>
   <RowForm
     v-else
     :layout="detail?.newRows"

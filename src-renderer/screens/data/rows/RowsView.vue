@@ -216,7 +216,7 @@ defineExpose({
         :items="fileMenu"
         ><Ellipsis :size="16" aria-hidden="true"
       /></DropdownMenu>
-      <ActionButton v-if="canWrite" primary @click="emit('add')"
+      <ActionButton v-if="canWrite" primary :disabled="!wholeKeys && !regions.detail.value" @click="emit('add')"
         ><Plus :size="15" aria-hidden="true" />{{ t('data.addRow') }}</ActionButton
       >
     </div>

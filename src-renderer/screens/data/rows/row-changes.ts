@@ -1,5 +1,6 @@
 import { computed, ref, shallowReactive, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#renderer/locales/text'
 import { keyName } from '#renderer/parts/tables/key-ranges'
@@ -67,14 +68,18 @@ export type RowChanges = ReturnType<typeof useRowChanges>
 /** The errors after which an undo is not tried again: the store has removed the old value, or the table is gone. */
 const FINAL_ERRORS: ReadonlySet<string> = new Set(['CLIENT_NOT_FOUND', 'CLIENT_NO_REGION'])
 
-/** The errors of a paste or a deletion that trying again would only repeat. */
-const REFUSALS: ReadonlySet<string> = new Set(['INVALID_ARGUMENT', 'CLIENT_CONFLICT'])
-
 /** Returns the error for a row that has changed since it was listed. Other rows of the same change may have been written. */
 export const conflictError = (key: KeyView): SandboxError =>
   new SandboxError('CLIENT_CONFLICT', text('data.grid.changedMeanwhile', { key: keyName(key) }), {
     advice: text('data.grid.repeatChange'),
   })
+
+/** Returns the error for an edit of a row that is gone, or whose addition has failed. */
+export const missingRowError = (pair: PairView): SandboxError =>
+  new SandboxError('CLIENT_NOT_FOUND', 'isUnsaved' in pair ? text('data.grid.notAdded') : text('data.noSuchKey'))
+
+/** Returns the parts of a failure that depend on the kind of change. Its pending rows are then those that were not changed. */
+type DescribeFailure = (error: SerializedSandboxError) => Pick<ChangeFailure, 'retry' | 'values' | 'conflict'>
 
 const NOTICE_NAMES = {
   deleted: { failed: 'notDeleted', partly: 'partlyDeleted' },
@@ -132,24 +137,43 @@ export function useRowChanges(
   function fail(table: ChangedTable, change: PendingChange, failure: ChangeFailure): void {
     change.failure = failure
     if (!table.isShown())
-      table.notify({ kind: 'reason', isProblem: true, title: failure.title, text: t('data.grid.notSaved') })
+      table.notify({ kind: 'reason', isProblem: true, title: failure.title(), text: t('data.grid.notSaved') })
   }
 
   /**
    * Shows a change of the open table at once, and queues its work.
    * @param work returns the rows that it has changed
+   * @param retried the failed change that this one makes again
    */
-  async function enqueue(rows: readonly PendingRow[], work: (queued: QueuedChange) => Promise<readonly RowChange[]>) {
+  async function enqueue(
+    rows: readonly PendingRow[],
+    work: (queued: QueuedChange) => Promise<readonly RowChange[]>,
+    retried?: PendingChange,
+  ) {
     const table = changesOfOpenTable()
     const before = rows.map(({ key }) => ({ key, whole: pending.rowAt(key) ?? null }))
-    const change = pending.add(table.id, rows)
+    const change = pending.add(table.id, rows, retried)
     const queued: QueuedChange = {
       table,
       pending: change,
       fail: (failure) => fail(table, change, failure),
       undoIt: () => void undo(table, entry),
     }
-    const done = table.run(() => work(queued).finally(() => pending.settle(change))).then((changed) => changed ?? [])
+    async function run(): Promise<readonly RowChange[]> {
+      let changed: readonly RowChange[] = []
+      try {
+        return (changed = await work(queued))
+      } finally {
+        const keys = new Set(changed.map(({ key }) => bytesToHex(key.bytes)))
+        // The work may have added rows, or have kept only those that failed.
+        const allRows = [...rows, ...change.rows]
+        pending.settle(
+          change,
+          allRows.filter(({ key }) => keys.delete(bytesToHex(key.bytes))),
+        )
+      }
+    }
+    const done = table.run(run).then((changed) => changed ?? [])
     const entry = { pending: change, before, done }
     table.undoStack.push(entry)
     if ((await done).length > 0) changeCount.value += 1
@@ -189,15 +213,15 @@ export function useRowChanges(
   }
 
   /**
-   * Changes rows, stops at the first error, and returns the changed ones.
-   * @param retry queues the change of the remaining rows again
+   * Changes rows, stops at the first error, and returns the changed ones. The others stay as unsaved, unless a value is
+   * invalid, which trying again would only repeat.
    */
   async function changeRows(
     { table, undoIt, ...queued }: QueuedChange,
     kind: keyof typeof NOTICE_NAMES,
     keys: readonly KeyView[],
     changeRow: (key: KeyView) => Promise<Omit<RowChange, 'key'>>,
-    retry: (remainingKeys: ReadonlySet<KeyView>, remainingRows: readonly PendingRow[]) => void,
+    describe: DescribeFailure,
   ): Promise<readonly RowChange[]> {
     const names = NOTICE_NAMES[kind]
     const changedRows: RowChange[] = []
@@ -213,17 +237,11 @@ export function useRowChanges(
       }
     }
     if ((await runInBatches(keys, changeOne, () => error === undefined)) === 'closed') return []
-    if (error !== undefined && !REFUSALS.has(error.code)) {
+    if (error !== undefined && error.code !== 'INVALID_ARGUMENT') {
       const remainingKeys = new Set(keys)
       for (const { key } of changedRows) remainingKeys.delete(key)
-      const rows = queued.pending.rows.filter(({ key }) => remainingKeys.has(key))
-      // Rows that were not deleted return to the list.
-      queued.pending.rows = kind === 'deleted' ? [] : rows
-      queued.fail({
-        title: noticeTitle(names.failed, [...remainingKeys]),
-        error,
-        retry: () => retry(remainingKeys, rows),
-      })
+      queued.pending.rows = queued.pending.rows.filter(({ key }) => remainingKeys.has(key))
+      queued.fail({ title: () => noticeTitle(names.failed, [...remainingKeys]), error, ...describe(error) })
       if (changedRows.length === 0) return []
     } else if (error !== undefined && changedRows.length === 0) {
       const countAtError = changeCount.value
@@ -238,7 +256,11 @@ export function useRowChanges(
   }
 
   /** Gives rows new values, and returns the changed ones. Call it in the work of {@link enqueue}. */
-  function overwrite(queued: QueuedChange, rows: readonly RowOverwrite[]): Promise<readonly RowChange[]> {
+  function overwrite(
+    queued: QueuedChange,
+    rows: readonly RowOverwrite[],
+    describe: DescribeFailure,
+  ): Promise<readonly RowChange[]> {
     // All rows are encoded before the first write, so that an invalid value changes nothing.
     const writes = new Map<KeyView, Awaited<ReturnType<RowOverwrite['encode']>>>()
     const encodeOne = async ({ key, encode }: RowOverwrite) => void writes.set(key, await encode())
@@ -251,10 +273,7 @@ export function useRowChanges(
         throw conflictError(key)
       return { putBack: () => rowStore.revert(key.bytes, write.value, write.before) }
     }
-    return changeRows(queued, 'changed', keys, changeOne, (remainingKeys, remainingRows) => {
-      const remaining = rows.filter(({ key }) => remainingKeys.has(key))
-      void enqueue(remainingRows, (again) => overwrite(again, remaining))
-    })
+    return changeRows(queued, 'changed', keys, changeOne, describe)
   }
 
   /** Takes rows from the list at once, and resolves when their deletion has ended. */
@@ -262,9 +281,15 @@ export function useRowChanges(
     const seen = new Map(rows.map((row) => [row.key, rowStore.see(row)]))
     const keys = [...seen.keys()]
     const removeOne = (key: KeyView) => rowStore.remove(key.bytes, seen.get(key) as SeenValue)
-    const retry = (remainingKeys: ReadonlySet<KeyView>) => void remove(rows.filter(({ key }) => remainingKeys.has(key)))
     const deletions = keys.map((key) => ({ key, whole: null }))
-    return enqueue(deletions, (queued) => changeRows(queued, 'deleted', keys, removeOne, retry))
+    return enqueue(deletions, (queued) =>
+      changeRows(queued, 'deleted', keys, removeOne, () => {
+        const remainingKeys = new Set(queued.pending.rows.map(({ key }) => key))
+        // Rows that were not deleted return to the list.
+        queued.pending.rows = []
+        return { retry: () => void remove(rows.filter(({ key }) => remainingKeys.has(key))) }
+      }),
+    )
   }
 
   const latestChange = (table: ChangedTable | undefined) =>
@@ -277,6 +302,7 @@ export function useRowChanges(
     if (table.isShown()) select(entry.before.flatMap(({ key, whole }) => (whole ? key : [])))
     await queueUndo(table, entry.before, () => {
       pending.discard(entry.pending)
+      entry.pending.isUndone = true
       return entry.done
     })
   }
@@ -292,7 +318,7 @@ export function useRowChanges(
     const restoredKeys: KeyView[] = []
     const lostKeys: KeyView[] = []
     const reasons = new Set<string>()
-    const remainingRows = new Set(change)
+    const unrestoredRows = new Set(change)
     let error: SerializedSandboxError | undefined
     /** Whether a retryable error has stopped the undo. */
     let canRetry = false
@@ -304,19 +330,19 @@ export function useRowChanges(
           lostKeys.push(row.key)
           reasons.add(result)
         }
-        remainingRows.delete(row)
+        unrestoredRows.delete(row)
       } catch (thrown) {
         const failure = toApiError(thrown)
         if (!canRetry) error = failure
         if (!FINAL_ERRORS.has(failure.code)) canRetry = true
-        else if (remainingRows.delete(row)) lostKeys.push(row.key)
+        else if (unrestoredRows.delete(row)) lostKeys.push(row.key)
       }
     }
     if ((await runInBatches(change, restoreOne, () => !canRetry)) === 'closed') return
-    const rowsToRetry = [...remainingRows]
+    const rowsToRetry = [...unrestoredRows]
     const failed = [...lostKeys, ...rowsToRetry.map(({ key }) => key)]
     const isAddition = change.some((row) => row.isAddition)
-    const title =
+    const title = () =>
       failed.length > 0
         ? noticeTitle(isAddition ? 'notDeleted' : 'notRestored', failed)
         : noticeTitle(isAddition ? 'deleted' : 'restored', restoredKeys)
@@ -332,10 +358,10 @@ export function useRowChanges(
       table.notify({
         kind: 'reason',
         isProblem: failed.length > 0,
-        title,
+        title: title(),
         text: why === undefined ? (expiryNote(change) ?? '') : t(`data.restore.${why}`, failed.length),
       })
-    } else table.notify({ kind: 'error', title, error })
+    } else table.notify({ kind: 'error', title: title(), error })
   }
 
   return {

@@ -1,22 +1,21 @@
 import { useI18n } from 'vue-i18n'
 import { compareBytes, noBytes } from '#base/bytes/bytes'
-import { SandboxError } from '#base/errors/sandbox-error'
-import type { Cell, RowValue } from '#database/model/rows/cells'
+import type { RowValue } from '#database/model/rows/cells'
 import type { RowColumn } from '#database/model/rows/row-columns'
-import { text } from '#renderer/locales/text'
 import { useStepRequests } from '#renderer/parts/requests/step-request'
 import { keyName } from '#renderer/parts/tables/key-ranges'
 import { rawKey, useRowStore, type SeenValue } from '#renderer/parts/tables/row-store'
+import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useLossNotice } from '#renderer/parts/tables/use-loss-notice'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
 import type { ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { CellValues } from '../grid/grid-columns'
-import type { ChangeFailure } from '../pending-changes'
-import { previewOfCell, previewOfValue } from '../values/value-preview'
-import type { RowChange, RowChanges } from './row-changes'
-import { conflictOf } from './write-conflict'
+import { remainingRows, type ChangeFailure, type PendingChange } from '../pending-changes'
+import { previewOfTyped } from '../values/value-preview'
+import { missingRowError, type QueuedChange, type RowChange, type RowChanges } from './row-changes'
+import { conflictOf, type WriteConflict } from './write-conflict'
 
 /** Valid values that the user has typed for one row, in a cell or in the form. */
 export interface RowWrite {
@@ -44,7 +43,8 @@ interface Outcome {
   readonly failure?: Omit<ChangeFailure, 'title'>
 }
 
-const previewOf = (value: Cell) => (value instanceof Uint8Array ? previewOfValue(value) : previewOfCell(value))
+/** Returns the cells of a change that no later change has saved, or undefined if nothing of it is left. */
+const remainingCells = (change: PendingChange) => remainingRows(change)[0]?.cells
 const valuesOf = ({ columns = [], cells }: RowWrite) =>
   columns.map((_, index) => cells.get(index) as RowValue | undefined)
 
@@ -53,6 +53,7 @@ export function useRowWrite(changes: RowChanges): (edit: RowWrite) => void {
   const { t } = useI18n()
   const client = useApiClient()
   const rowStore = useRowStore()
+  const rowsStore = useRowsStore()
   const stepRequests = useStepRequests()
   const { reportRowLosses } = useLossNotice()
   const nowMs = useHostNowMs()
@@ -73,7 +74,10 @@ export function useRowWrite(changes: RowChanges): (edit: RowWrite) => void {
   }
 
   /** Writes the row, and returns the change, or the conflict that prevents it. @throws API errors */
-  async function write(edit: RowWrite): Promise<Outcome> {
+  async function write(typed: RowWrite, pending: PendingChange): Promise<Outcome> {
+    const cells = remainingCells(pending)
+    if (cells === undefined) return {}
+    const edit = { ...typed, cells }
     const { pair, columns, isNew = false, onTrace } = edit
     const seen = edit.isBlind ? undefined : await edit.seen()
     const isOutdated = seen === undefined && !isNew
@@ -104,34 +108,50 @@ export function useRowWrite(changes: RowChanges): (edit: RowWrite) => void {
     const isWritten = present.value !== undefined && compareBytes(present.value, mine) === 0
     if (isWritten && (!isNew || edit.isRetry)) return isOutdated ? {} : { change }
     const base = present.value ?? seen
-    if (base === undefined && !isNew) throw new SandboxError('CLIENT_NOT_FOUND', text('data.noSuchKey'))
+    if (base === undefined && !isNew) throw missingRowError(pair)
     const isDeleted = present.value === undefined
-    const again = { ...edit, seen: rowStore.see({ ...pair, key }, base), isDeleted, isBlind: false }
+    const again = { ...typed, seen: rowStore.see({ ...pair, key }, base), isDeleted, isBlind: false }
     const shown = isNew || edit.isBlind ? undefined : { value: pair.value, row: pair.row }
-    const conflict = conflictOf({ before: shown, present, mine, columns, cells: edit.cells })
-    const kind = edit.isBlind && !isDeleted ? 'unread' : conflict.kind
-    return { failure: { conflict: { ...conflict, kind }, retry: () => enqueue(again) } }
+    function conflict(): WriteConflict {
+      // The user can edit the stored row while the conflict is shown.
+      const { value, row } = (isDeleted ? undefined : rowsStore.find(key.bytes)) ?? present
+      const found = conflictOf({
+        before: shown,
+        present: { value, row },
+        mine,
+        columns,
+        cells: remainingCells(pending) ?? new Map(),
+      })
+      return edit.isBlind && !isDeleted ? { ...found, kind: 'unread' } : found
+    }
+    return { failure: { conflict, retry: () => enqueue(again, pending) } }
   }
 
-  function describe({ pair, columns, cells, isNew }: RowWrite): Pick<ChangeFailure, 'title' | 'values'> {
-    const key = keyName(pair.key)
-    const [source, ...others] = cells.keys()
-    const column = typeof source === 'number' ? columns?.[source]?.name : t('data.grid.value')
-    const isOneCell = !isNew && source !== undefined && others.length === 0
-    const title = isOneCell ? t('data.grid.field', { column, key }) : t('data.grid.row', { key })
-    return cells.size === 0 ? { title } : { title, values: [...cells.values()].map(previewOf).join(', ') }
+  function describe(
+    { pair, columns, isNew }: RowWrite,
+    pending: PendingChange,
+  ): Pick<ChangeFailure, 'title' | 'values'> {
+    function title(): string {
+      const key = keyName(pair.key)
+      const [source, ...others] = remainingCells(pending)?.keys() ?? []
+      const column = typeof source === 'number' ? columns?.[source]?.name : t('data.grid.value')
+      const isOneCell = !isNew && source !== undefined && others.length === 0
+      return isOneCell ? t('data.grid.field', { column, key }) : t('data.grid.row', { key })
+    }
+    return { title, values: () => previewOfTyped(remainingCells(pending)?.values() ?? []) }
   }
 
-  function enqueue(edit: RowWrite): void {
+  function enqueue(edit: RowWrite, retried?: PendingChange): void {
     const { pair, cells, isNew, isDeleted } = edit
-    const row = { key: pair.key, cells, whole: isNew || isDeleted ? pair : undefined }
-    void changes.enqueue([row], async ({ fail }) => {
-      const { change, failure } = await write(edit).catch((thrown: unknown): Outcome => ({
-        failure: { error: toApiError(thrown), retry: () => enqueue({ ...edit, isRetry: true }) },
+    const isAddition = isNew || isDeleted
+    async function work({ fail, pending }: QueuedChange): Promise<readonly RowChange[]> {
+      const { change, failure } = await write(edit, pending).catch((thrown: unknown): Outcome => ({
+        failure: { error: toApiError(thrown), retry: () => enqueue({ ...edit, isRetry: true }, pending) },
       }))
-      if (failure !== undefined) fail({ ...describe(edit), ...failure })
+      if (failure !== undefined) fail({ ...describe(edit, pending), ...failure })
       return change === undefined ? [] : [change]
-    })
+    }
+    void changes.enqueue([{ key: pair.key, cells, whole: isAddition ? pair : undefined, isAddition }], work, retried)
   }
 
   return enqueue

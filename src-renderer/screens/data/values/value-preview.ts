@@ -25,3 +25,7 @@ export function previewOfCell(cell: Cell): string {
 /** Formats a preview of a row's columns, or of the value of a pair without columns. */
 export const previewOfPair = ({ value, row }: Pick<PairView, 'value' | 'row'>): string =>
   row === undefined ? previewOfValue(value) : row.cells.slice(0, PREVIEW_COLUMNS).map(previewOfCell).join(', ')
+
+/** Returns a preview of the values that the user has typed for one row. */
+export const previewOfTyped = (values: Iterable<Cell>): string =>
+  [...values].map((value) => (value instanceof Uint8Array ? previewOfValue(value) : previewOfCell(value))).join(', ')

@@ -12,7 +12,7 @@ import DefinitionTable from '#renderer/ui/values/DefinitionTable.vue'
 import { vectorValuesJson } from '#tools/row-files/common/vector-json'
 import { useVectorAddress } from './vector-address'
 import { useVectorRowsStore } from './vector-rows-store'
-import { formatVector, otherScalars, formatScalar, vectorLabel, type VectorTableInfo } from './vector-text'
+import { formatVector, isPreview, otherScalars, formatScalar, vectorLabel, type VectorTableInfo } from './vector-text'
 import VectorForm from './VectorForm.vue'
 
 /** The right column of a vector table: the selected row with its whole vector, or the form for a row. */
@@ -72,12 +72,14 @@ async function close(): Promise<void> {
       <div class="row spread">
         <h3 class="bold">{{ t('vectorData.vector') }}</h3>
         <CopyButton
+          v-if="!isPreview(row, table.index)"
           :text="vectorValuesJson(row.values)"
           :label="t('vectorData.rows.copy')"
           :done-label="t('action.copied')"
         />
       </div>
-      <p class="values canvas mono small copyable">{{ formatVector(row.values) }}</p>
+      <LoadingNote v-if="isPreview(row, table.index)" :text="t('data.loading')" />
+      <p v-else class="values canvas mono small copyable">{{ formatVector(row.values) }}</p>
     </template>
     <p v-else-if="store.selection" class="quiet">{{ t('vectorData.rows.missing') }}</p>
     <LoadingNote v-else :text="t('data.loading')" />

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, onMounted, reactive, ref, useTemplateRef } from 'vue'
+import { computed, onMounted, reactive, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isValidWallTime } from '#database/model/keys/timestamp'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
@@ -16,9 +16,12 @@ import { useOpenOnLive } from '../use-open-on-live'
 import NumbersField from './NumbersField.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { useVectorRowsStore, type ReplacedRow } from './vector-rows-store'
-import { formatVector, otherScalars, vectorNameOf, type VectorTableInfo } from './vector-text'
+import { formatVector, isPreview, otherScalars, vectorNameOf, type VectorTableInfo } from './vector-text'
 
-/** The form that adds a row to a vector table, or edits `row` as it was when the form opened. */
+/**
+ * The form that adds a row to a vector table, or edits `row` as it was when the form opened. If `row` has only its first
+ * numbers, their field is empty until all are read, and a save keeps the stored ones.
+ */
 const { table, row } = defineProps<{ table: VectorTableInfo; row: VectorRow | undefined }>()
 const emit = defineEmits<{ saved: [id: bigint]; cancel: [] }>()
 
@@ -35,22 +38,41 @@ const isNew = originalRow === undefined
 const nameKey = nameKeyOf((row ?? vectorRows.rows?.[0])?.scalars) ?? 'name'
 /** The next free id, or an empty string while the list has unread pages. */
 const freeId = vectorRows.nextPageId === undefined ? (vectorRows.rows?.at(-1)?.id ?? 0n) + 1n : ''
+/** The whole vector that the user has seen, once it is read. */
+const seenValues = shallowRef(row && !isPreview(row, table.index) ? row.values : undefined)
+const seenNumbers = computed(() => (seenValues.value ? formatVector(seenValues.value) : ''))
 const form = reactive({
   id: String(row?.id ?? freeId),
   name: (row && vectorNameOf(row)) ?? '',
-  numbers: row ? formatVector(row.values) : '',
+  numbers: seenNumbers.value,
   others: row ? scalarCellsJson(otherScalars(row)).replace(/^\{\}$/, '') : '',
 })
-const unsavedGuard = useUnsavedInput(() => form)
+watch(
+  () => row,
+  (readRow) => {
+    if (isNew || seenValues.value || readRow === undefined || isPreview(readRow, table.index)) return
+    seenValues.value = readRow.values
+    form.numbers ||= seenNumbers.value
+  },
+)
+const keepsUnreadValues = computed(() => !isNew && seenValues.value === undefined && form.numbers === '')
+const unsavedGuard = useUnsavedInput(() => ({ ...form, numbers: form.numbers !== seenNumbers.value && form.numbers }))
 const nameField = useTemplateRef<InstanceType<typeof TextField>>('nameField')
 const wasSubmitted = ref(false)
 
 const parsedId = computed(() => messages.tryParse(() => parseVectorId(form.id.trim())))
-const parsedValues = computed(() => messages.tryParse(() => parsePastedVector(table, form.numbers)))
+const parsedValues = computed(() =>
+  messages.tryParse(() => (keepsUnreadValues.value ? originalRow?.values : parsePastedVector(table, form.numbers))),
+)
 const parsedScalars = computed(() => messages.tryParse(() => parseScalarCells(form.others.trim() || '{}')))
 const visibleProblem = (problem: string | undefined) => (wasSubmitted.value ? problem : undefined)
 
-const contentOf = ({ values, scalars = {} }: VectorRow) => formatVector(values) + scalarCellsJson(scalars)
+/** Whether a stored row is the one that the user has seen. Of an unread vector, that is only the beginning. */
+function isAsSeen({ values, scalars = {} }: VectorRow): boolean {
+  const seen = seenValues.value ?? originalRow?.values ?? values
+  const hasSameValues = formatVector(seenValues.value ? values : values.subarray(0, seen.length)) === formatVector(seen)
+  return hasSameValues && scalarCellsJson(scalars) === scalarCellsJson(originalRow?.scalars ?? {})
+}
 
 onMounted(() => nameField.value?.focus())
 
@@ -62,15 +84,23 @@ function submit(write: (newRow: VectorRow, replaced: ReplacedRow | undefined) =>
   const cells = parsedScalars.value.value
   if (id === undefined || numbers === undefined || cells === undefined) return
   const hasName = form.name !== '' || originalRow?.scalars?.[nameKey] === ''
-  const newRow = { ...originalRow, id, values: numbers, scalars: hasName ? { ...cells, [nameKey]: form.name } : cells }
+  const scalars = hasName ? { ...cells, [nameKey]: form.name } : cells
+  const keepsValues = keepsUnreadValues.value
+  // The listed row also lacks the fields that the form does not show, so they come from the row that is replaced.
+  const apply = (old: VectorRow | undefined) => ({
+    ...old,
+    id,
+    values: keepsValues && old ? old.values : numbers,
+    scalars,
+  })
   const { tableId, index } = table
-  const values = `${formatVector(numbers)} ${scalarCellsJson(newRow.scalars)}`
-  const description = { title: t('data.grid.row', { key: String(id) }), values }
-  void vectorRows.enqueue({ tableId, id, apply: () => newRow, description }, async () => {
-    const isUnchanged = (stored: VectorRow) => contentOf(stored) === contentOf(originalRow)
-    await write(newRow, isNew ? undefined : await vectorRows.readUnchanged(tableId, id, isUnchanged))
+  const values = `${scalarCellsJson(scalars)} ${form.numbers}`
+  const description = { title: () => t('data.grid.row', { key: String(id) }), values: () => values }
+  void vectorRows.enqueue({ tableId, id, apply, description }, async () => {
+    const replaced = isNew ? undefined : await vectorRows.readUnchanged(tableId, id, isAsSeen)
+    await write(apply(replaced?.row), replaced)
     reportLosses((reporter) => {
-      parsePastedVector(table, form.numbers, reporter)
+      if (!keepsValues) parsePastedVector(table, form.numbers, reporter)
       reportLossyScalarCells(index, originalRow ?? {}, form.others, reporter)
     })
   })
@@ -107,7 +137,7 @@ function saveInSteps(): void {
     <NumbersField
       v-model="form.numbers"
       :label="t('vectorData.vector')"
-      :hint="messages.numbersHint(table.index)"
+      :hint="keepsUnreadValues ? t('data.grid.loading') : messages.numbersHint(table.index)"
       :error="visibleProblem(parsedValues.problem)"
     />
     <NumbersField
@@ -117,8 +147,8 @@ function saveInSteps(): void {
       :error="visibleProblem(parsedScalars.problem)"
     />
     <p v-if="!isNew && vectorRows.selection?.isPartial" class="small">{{ t('vectorData.form.loses') }}</p>
-    <p v-if="originalRow?.expiresAtMs !== undefined && isValidWallTime(originalRow.expiresAtMs)" class="small quiet">
-      {{ t('data.expires', { time: formatDateTime(originalRow.expiresAtMs, locale) }) }}
+    <p v-if="row?.expiresAtMs !== undefined && isValidWallTime(row.expiresAtMs)" class="small quiet">
+      {{ t('data.expires', { time: formatDateTime(row.expiresAtMs, locale) }) }}
     </p>
     <div class="row wrap gap-2">
       <ActionButton primary type="submit">{{ t('vectorData.form.save') }}</ActionButton>

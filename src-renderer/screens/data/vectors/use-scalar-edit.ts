@@ -51,7 +51,10 @@ export function useScalarEdit(table: () => VectorTableInfo) {
       id,
       key,
       apply: (row) => row && withScalar(row, key, newValue),
-      description: { title: t('data.grid.field', { column: key, key: String(id) }), values: formatScalar(newValue) },
+      description: {
+        title: () => t('data.grid.field', { column: key, key: String(id) }),
+        values: () => formatScalar(newValue),
+      },
     })
     const written = vectorRows.enqueue(changeTo(value), () => vectorRows.replaceScalar(tableId, id, key, before, value))
     vectorRows.undo = async () => {

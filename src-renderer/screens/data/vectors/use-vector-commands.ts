@@ -41,7 +41,7 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
   async function deleteSelectedRow(): Promise<void> {
     const { id, row: shownRow } = vectorRows.selection ?? {}
     if (id === undefined) return
-    const description = { title: t('data.notDeleted.one', { key: String(id) }) }
+    const description = { title: () => t('data.notDeleted.one', { key: String(id) }) }
     const deletion = vectorRows.enqueue({ tableId, id, apply: () => undefined, description }, () =>
       vectorRows.remove(tableId, id),
     )
@@ -50,7 +50,7 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
       if (isUndone || id === undefined) return
       isUndone = true
       if (vectorRows.undo === undo) vectorRows.undo = undefined
-      const failed = { title: t('data.notRestored.one', { key: String(id) }) }
+      const failed = { title: () => t('data.notRestored.one', { key: String(id) }) }
       await vectorRows.enqueue({ tableId, id, apply: () => shownRow, description: failed }, async () => {
         const { row } = (await deletion) ?? {}
         if (row !== undefined) await vectorRows.put(tableId, row)

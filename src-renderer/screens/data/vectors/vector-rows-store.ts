@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowReactive, shallowRef, watch } from 'vue'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { PREVIEW_DIMENSIONS, type ScalarCells, type VectorRow } from '#database/model/vector-row'
+import type { ScalarCells, VectorRow } from '#database/model/vector-row'
 import { text } from '#renderer/locales/text'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
@@ -112,11 +112,11 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     async (input) => ({ id: input.id, ...(await vectors.row.query(input)) }),
     { input: () => selected.value, isManual: true },
   )
-  /** The selected row as the user sees it. Until it is read, the list stands in if it has all numbers of the row. */
+  /** The selected row as the user sees it. Until it is read, the listed row stands in, which may have only its first numbers. */
   const shownSelection = computed(() => {
     const { tableId, id } = selected.value ?? {}
     if (id === undefined) return undefined
-    const listedRow = list.data.value?.rows.find((row) => row.id === id && row.values.length < PREVIEW_DIMENSIONS)
+    const listedRow = list.data.value?.rows.find((row) => row.id === id)
     const stored = selection.data.value ?? (listedRow && { id, row: listedRow, isPartial: false })
     const changes = queued.filter((change) => change.tableId === tableId && change.id === id)
     if (changes.length === 0) return stored

@@ -1,6 +1,6 @@
 import { shortFloat } from '#base/strings/short-float'
-import type { VectorIndexDefinition } from '#database/model/vector-index'
-import { nameKeyOf, type ScalarCells, type VectorRow } from '#database/model/vector-row'
+import { isBinaryIndex, type VectorIndexDefinition } from '#database/model/vector-index'
+import { nameKeyOf, PREVIEW_DIMENSIONS, type ScalarCells, type VectorRow } from '#database/model/vector-row'
 import { scalarCellJson } from '#tools/row-files/common/vector-json'
 
 /** The description of a vector table that its components share. */
@@ -9,6 +9,10 @@ export interface VectorTableInfo {
   readonly name: string
   readonly index: VectorIndexDefinition
 }
+
+/** Whether a row has only the first numbers of its vector, as the list reads them. */
+export const isPreview = ({ values }: VectorRow, index: VectorIndexDefinition): boolean =>
+  values.length === PREVIEW_DIMENSIONS && values.length < index.dimension / (isBinaryIndex(index) ? 8 : 1)
 
 /** Returns the scalar value that names a row, or undefined if the row has no string scalar. */
 export function vectorNameOf({ scalars }: VectorRow): string | undefined {
@@ -32,12 +36,12 @@ export const formatScalar = (cell: ScalarCells[string] | undefined): string =>
 /** Formats a vector with all digits, so that it can be edited and pasted. */
 export const formatVector = (values: VectorRow['values']): string => Array.from(values, shortFloat).join(', ')
 
-const PREVIEW_DIMENSIONS = 6
+const SHOWN_DIMENSIONS = 6
 
 /** Formats the first numbers of a vector, rounded, for lists. */
 export function formatVectorPreview(values: VectorRow['values']): string {
-  const leadingValues = Array.from(values.subarray(0, PREVIEW_DIMENSIONS), (value) => Number(value.toPrecision(4)))
-  return leadingValues.join(', ') + (values.length > PREVIEW_DIMENSIONS ? ', …' : '')
+  const leadingValues = Array.from(values.subarray(0, SHOWN_DIMENSIONS), (value) => Number(value.toPrecision(4)))
+  return leadingValues.join(', ') + (values.length > SHOWN_DIMENSIONS ? ', …' : '')
 }
 
 /** Formats a distance with four significant digits, or as a whole number from 100 up. */

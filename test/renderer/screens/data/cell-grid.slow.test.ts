@@ -419,6 +419,10 @@ describe('pasting', () => {
     await paste('a\nb')
     expect(both()).toEqual(['a', 2, 'theirs', 3])
     expect(notice.value).toMatchObject({ title: 'Changed 1 of 2 rows.', error: { code: 'CLIENT_CONFLICT' } })
+    expect(screen.get('.unsaved-change').text()).toMatch(/= b.*Save mine.*Another client has changed/s)
+    await screen.get('.unsaved-change button').trigger('click')
+    await flushPromises()
+    expect(both()).toEqual(['a', 2, 'b', 3])
   })
 })
 
@@ -457,6 +461,15 @@ it('takes what the user types while a shortened value is read, and waits with th
   const isReadOnly = [field().element.readOnly]
   await press('End')
   expect([...isReadOnly, field().element.readOnly]).toEqual([false, true])
+})
+
+it('leaves the editor open if the whole value turns out to need the form', async () => {
+  keyspace.add(pair(200, 'ada', 'xxx', 5))
+  await open(2)
+  api.answers.set('keyspace.value', () => ({ value: new Uint8Array(65 * 1024) }))
+  await press('F2')
+  expect([screen.find('form').exists(), document.activeElement]).toEqual([false, field().element])
+  expect(screen.get('.cell-editor').text()).toContain('Press Ctrl+E')
 })
 
 it('shows both versions if the user types over a shortened value that another client has changed', async () => {

@@ -171,6 +171,28 @@ describe('while a write waits', () => {
     expect([stored(), textsOf('.unsaved-change')]).toEqual([['Ann 1', 'Ben 2', undefined], []])
   })
 
+  it('names the unsaved changes in the language that is chosen later', async () => {
+    await open()
+    const answer = delay('keyspace.compareAndSet')
+    await press('1', 'Enter')
+    await answer('CLIENT_TIMED_OUT')
+    screen.vm.$i18n.locale = 'zh-CN'
+    await flushPromises()
+    expect(screen.get('.unsaved-change strong').text()).toMatch(/行/)
+  })
+
+  it('brings a failed value back when the value that replaced it is undone', async () => {
+    await open()
+    const answer = delay('keyspace.compareAndSet')
+    await press('1', 'Enter')
+    await answer('CLIENT_TIMED_OUT')
+    await press('ArrowUp', '2', 'Enter')
+    expect(textsOf('.unsaved-change')).toEqual([])
+    await runCommand('data.undo')
+    await flushPromises()
+    expect([stored()[0], textsOf('.unsaved-change code')]).toEqual(['Ann 30', ['= 1']])
+  })
+
   it('undoes no earlier change in place of an edit that then fails', async () => {
     await open()
     await press('1', 'Enter')

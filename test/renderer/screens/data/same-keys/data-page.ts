@@ -1,6 +1,7 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { vi } from 'vitest'
 import { defineComponent, h, KeepAlive, ref } from 'vue'
+import { SandboxError } from '#base/errors/sandbox-error'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { useKeyboard } from '#renderer/services/commands/keyboard'
 import { apiClientKey, type ApiClient } from '#renderer/services/connection/api-client'
@@ -26,7 +27,9 @@ export class DataPage {
   /** Calls the program as another client would. */
   readonly api = this.#client(() => 0)
   /** Returns how long the page's next call waits before the program gets it, in ms. */
-  delayMs: () => number = () => 0
+  delayMs: (path: string) => number = () => 0
+  /** Returns whether the page's next call times out before the program gets it. */
+  timesOut: (path: string) => boolean = () => false
   readonly isDataShown = ref(true)
   readonly #program: ProgramProcess
   readonly #pinia = createTestPinia()
@@ -54,7 +57,12 @@ export class DataPage {
       return () => h(KeepAlive, () => (this.isDataShown.value ? h(DataScreen) : h('p')))
     })
     const plugins = [this.#pinia, this.router, createTranslator('en')]
-    const provide = { [apiClientKey as symbol]: this.#client(() => this.delayMs()) }
+    const provide = {
+      [apiClientKey as symbol]: this.#client(
+        (path) => this.delayMs(path),
+        (path) => this.timesOut(path),
+      ),
+    }
     this.#screen = mount(shell, { global: { plugins, provide }, attachTo: document.body })
     await this.run(useConnectionStore(this.#pinia).connect())
     await this.wait(1_000)
@@ -106,20 +114,21 @@ export class DataPage {
     await flushPromises()
   }
 
-  #client(delayMs: () => number): ApiClient {
+  #client(delayMs: (path: string) => number, timesOut = (_path: string) => false): ApiClient {
     const send = (call: PageCall, afterMs = 0) => void this.#calls.push({ call, dueMs: this.#nowMs + afterMs })
     const listen = (listener: (answer: ProgramAnswer) => void) =>
       this.#listeners.set(this.#listeners.size + 1, listener).size
     const procedure = (path: string) => {
       const ask = (type: PageCall['type']) => (input: unknown) =>
         new Promise((resolve, reject) => {
+          if (timesOut(path)) return reject(apiError(new SandboxError('CLIENT_TIMED_OUT', 'No leader.').serialize()))
           this.#callsInFlight += 1
           const id = listen(({ data, error }) => {
             this.#callsInFlight -= 1
             if (error === undefined) resolve(data)
             else reject(apiError(error))
           })
-          send({ id, type, path, input }, delayMs())
+          send({ id, type, path, input }, delayMs(path))
         })
       const subscribe = (input: unknown, { onData, onConnectionStateChange }: Subscriber) => {
         const id = listen(({ data }) => data !== undefined && onData(data))

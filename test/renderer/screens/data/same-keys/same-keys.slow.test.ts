@@ -1,5 +1,5 @@
 // The same keys give the same table, however slow the cluster is. A seed chooses what a user does on Data. That runs once on
-// a cluster that answers before each next key, and once with late answers, elections, splits and refreshes.
+// a cluster that answers before each next key, and once with late answers, elections, splits and refreshes, or with failed writes.
 
 import { flushPromises } from '@vue/test-utils'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
@@ -19,6 +19,7 @@ const ROWS = 460
 /** The first row of the second region. The user begins there, so most rows above are not listed. */
 const MIDDLE = 230
 const GESTURES = 16
+const REFUSED_TEXT = 'twin'
 const seeds = Array.from({ length: isThorough ? 40 : 4 }, (_, index) => firstSeed + index)
 
 type Step = string | { readonly paste: string } | { readonly linkTo: string } | { readonly clickColumn: number }
@@ -58,6 +59,27 @@ function planGestures(random: Random, hasColumns: boolean): Gesture[] {
       { steps: [{ linkTo: rowName(pick(random, [MIDDLE + 4, 149, 400])) }, 'ArrowDown'] },
       { steps: [{ clickColumn: hasColumns ? random.integer(2, 3) : 2 }] },
     ])
+  })
+}
+
+/** Plans changes that meet in the same few cells. Some add a key that exists. */
+function planCrowdedGestures(random: Random, hasColumns: boolean): Gesture[] {
+  return Array.from({ length: GESTURES / 2 }, (_, number): Gesture => {
+    const adding = (key: string, text: string) => ['Ctrl+i', ...key.split(''), 'Tab', ...text.split(''), 'Enter']
+    const block = [{ clickColumn: 2 }, { paste: hasColumns ? `p${number}\tq${number}` : `p${number}` }]
+    const typing = [
+      { clickColumn: hasColumns ? random.integer(2, 3) : 2 },
+      ...`t${number}`.split(''),
+      'Enter',
+      'ArrowUp',
+    ]
+    const steps = pick(random, [
+      [...block, ...typing],
+      [...typing, ...block],
+      [...adding(`${rowName(MIDDLE + 2)}-${number}`, `a${number}`), ...pick(random, [block, typing])],
+      adding(rowName(MIDDLE + random.integer(2, 3)), REFUSED_TEXT),
+    ])
+    return { steps }
   })
 }
 
@@ -147,26 +169,40 @@ function faultsOf(page: DataPage, table: Awaited<ReturnType<typeof createTable>>
   }
 }
 
+/** Presses "Try again" on the unsaved changes in any order, until none offers it. */
+async function tryAllAgain(page: DataPage, random: Random): Promise<void> {
+  for (let attempts = 0; attempts < 200; attempts++) {
+    const buttons = all('.unsaved-change button').filter(({ textContent }) => textContent.trim() === 'Try again')
+    if (buttons.length === 0) return
+    pick(random, buttons).click()
+    await page.settle()
+  }
+}
+
 /**
  * Plays gestures, and returns the table and the unsaved changes at the end. It stops early if Data has kept a typed text
  * because it could not know its row: a user would then look at the screen.
  * @param slowness chooses the delays and faults. Without it, the cluster answers before each next key.
+ * @param failures chooses the writes that fail. The user tries them again at the end.
  */
-async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?: Random) {
+async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?: Random, failures?: Random) {
   const page = new DataPage(program)
   const log: string[] = []
   try {
     await page.open()
     const table = await createTable(page, hasColumns)
     const firstRows = await table.read()
+    const lateMs = (path: string) => (path === 'tables.detail' ? 5_000 : pick(slowness as Random, [0, 0, 100, 900]))
+    if (slowness) page.delayMs = lateMs
+    if (failures) page.timesOut = (path) => path === 'keyspace.compareAndSet' && failures.chance(0.5)
     await page.show(`/data/${table.tableId}`)
+    await page.until(() => all('.row-list .key').length > 0)
     click(all('[role=toolbar] button').at(-1))
     const start = () => all('.row-list .key').find(({ textContent }) => textContent === rowName(MIDDLE + 2))
     await page.until(() => start() !== undefined)
     click(start()?.nextElementSibling as HTMLElement)
-    await page.wait(1_000)
+    await flushPromises()
     const mayStartFault = slowness && faultsOf(page, table, slowness, log)
-    if (slowness) page.delayMs = () => pick(slowness, [0, 0, 100, 900])
     let played = 0
     for (const { steps, texts = [] } of gestures) {
       await mayStartFault?.()
@@ -185,6 +221,7 @@ async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?
       }
       if (all('.unsaved-change textarea').length > 0) break
       played += 1
+      expect(all('.row-list')[0]?.textContent, log.join('\n')).not.toContain(REFUSED_TEXT)
       if (slowness || texts.length === 0) continue
       const stored = [...(await table.read()).values()].map(({ text }) => text).join()
       for (const text of texts) expect(stored.includes(text), `${text} is stored after:\n${log.join('\n')}`).toBe(true)
@@ -192,6 +229,8 @@ async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?
     page.delayMs = () => 0
     await page.wait(1_000)
     await page.settle()
+    page.timesOut = () => false
+    if (failures) await tryAllAgain(page, failures)
     const keptText = (all('.unsaved-change textarea')[0] as HTMLTextAreaElement | undefined)?.value
     return { rows: await table.read(), unsaved: unsavedText(), keptText, played, log }
   } finally {
@@ -203,7 +242,8 @@ async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?
 it.each(seeds)('gives the same table on a slow cluster, or shows the difference as unsaved: seed %i', async (seed) => {
   const random = new SeededRandom(seed)
   const hasColumns = seed % 2 === 0
-  const gestures = planGestures(random.fork('user'), hasColumns)
+  const firstAddition: Gesture = { steps: ['Ctrl+i', ...`${rowName(MIDDLE + 2)}+`.split(''), 'Tab', 'x', 'Enter'] }
+  const gestures = [firstAddition, ...planGestures(random.fork('user'), hasColumns)]
   const slow = await play(gestures, hasColumns, random.fork('cluster'))
   const quick = await play(gestures.slice(0, slow.played), hasColumns)
   const differences = [...new Set([...quick.rows.keys(), ...slow.rows.keys()])]
@@ -212,4 +252,58 @@ it.each(seeds)('gives the same table on a slow cluster, or shows the difference 
   const story = slow.log.join('\n')
   expect(differences, story).toEqual([])
   if (slow.keptText !== undefined) expect(slow.keptText, story).toContain(gestures[slow.played]?.texts?.[0] ?? '')
+})
+
+const fewSeeds = seeds.slice(0, seeds.length / 2)
+
+it.each(fewSeeds)('gives the same table after failed writes are tried again in any order: seed %i', async (seed) => {
+  const random = new SeededRandom(seed)
+  const hasColumns = seed % 2 === 0
+  const gestures = planCrowdedGestures(random.fork('user'), hasColumns)
+  const failing = await play(gestures, hasColumns, undefined, random.fork('cluster'))
+  const quick = await play(gestures, hasColumns)
+  expect(failing.rows, failing.log.join('\n')).toEqual(quick.rows)
+})
+
+/** Edits and deletes rows of a table whose vectors are longer than the list shows, and returns its rows at the end. */
+async function playOnVectors(user: Random, slowness?: Random) {
+  const page = new DataPage(program)
+  try {
+    await page.open()
+    const { vectors, tables } = page.api
+    await page.run(vectors.create.mutate({ name: 'v', dimension: 12, metric: 'l2' }))
+    await page.wait(6_000)
+    const tableId = (await page.run(tables.jobs.query()))[0]?.tableId ?? 0
+    const ids = [1n, 2n, 3n]
+    const values = Array.from({ length: 12 }, (_, index) => index)
+    for (const id of ids)
+      await page.run(vectors.put.mutate({ tableId, id, values, scalars: { name: 'old' }, replaces: false }))
+    if (slowness) page.delayMs = () => pick(slowness, [100, 900, 900])
+    await page.show(`/data/${tableId}`)
+    await page.until(() => all('.scalar').length > 0)
+    for (let number = 0; number < GESTURES / 2; number++) {
+      const editing = ['Ctrl+e', ...`hot ${number}`.split(''), 'Enter']
+      click(pick(user, all('.scalar')))
+      await flushPromises()
+      for (const key of pick(user, [editing, editing, ['Delete', 'Ctrl+z']])) {
+        pressKey(key)
+        await (slowness ? flushPromises().then(() => page.wait(30)) : page.settle())
+      }
+    }
+    await page.settle()
+    const rows = await page.run(Promise.all(ids.map(async (id) => (await vectors.row.query({ tableId, id })).row)))
+    return { rows, unsaved: unsavedText() }
+  } finally {
+    discardQuestion.value?.answer(true)
+    page.close()
+  }
+}
+
+it.each(fewSeeds)('gives the same vector table on a slow cluster: seed %i', async (seed) => {
+  await import('#renderer/screens/data/vectors/VectorTable.vue')
+  await import('#renderer/screens/data/vectors/VectorDetail.vue')
+  const slow = await playOnVectors(new SeededRandom(seed), new SeededRandom(seed).fork('cluster'))
+  const quick = await playOnVectors(new SeededRandom(seed))
+  expect(quick.rows.map((row) => row?.scalars?.['name']).join()).toContain('hot')
+  expect(slow).toEqual(quick)
 })
