@@ -125,7 +125,9 @@ describe('a late read of vectors', () => {
 
   it('does not bring back the open row from before an edit', async () => {
     const edited = { id: 1n, values: Float32Array.of(1, 2, 3), scalars: { name: 'edited' } }
-    await overtake('vectors.row', reload, () => useVectorRowsStore(api.pinia).put(1, edited, true))
+    await overtake('vectors.row', reload, () =>
+      useVectorRowsStore(api.pinia).put(1, edited, { row: edited, fingerprint: undefined }),
+    )
     expect(screen.get('aside').text()).toContain('edited')
   })
 })
