@@ -2,7 +2,7 @@
 // stored one, an import must not replace it. The file may spell the value in another way than an export does.
 
 import type { KeyValue } from '#base/bytes/bytes'
-import { DAY_MS } from '#database/model/rows/calendar'
+import { dateToEpochDay } from '#database/model/rows/calendar'
 import { cellText, type Cell } from '#database/model/rows/cells'
 import type { ValueKind } from '#database/model/rows/row-columns'
 import type { CatalogueTable } from '../inspection/tables/catalogue'
@@ -36,7 +36,7 @@ function mayContinueAs(start: string, whole: string, kind: ValueKind | undefined
     }
     case 'timestamp':
       // The time of day may be lost, and with it the offset of the time zone.
-      return Math.abs(dayOf(start) - dayOf(whole)) <= DAY_MS || numbersOf(whole).startsWith(numbersOf(start))
+      return Math.abs(dayOf(start) - dayOf(whole)) <= 1 || numbersOf(whole).startsWith(numbersOf(start))
     case 'date':
     case 'time':
       return numbersOf(whole).startsWith(numbersOf(start))
@@ -52,6 +52,6 @@ const significantDigits = (number: string): string => number.replace(/e.*|\D/gi,
 const numbersOf = (value: string): string => value.trim().replace(/\D+0*(?=\d)/g, ' ')
 
 function dayOf(timestamp: string): number {
-  const [year = NaN, month = NaN, day] = numbersOf(timestamp).split(' ').map(Number)
-  return Date.UTC(year, month - 1, day)
+  const [year = NaN, month = NaN, day = NaN] = numbersOf(timestamp).split(' ').map(Number)
+  return dateToEpochDay({ year, month, day }, 'gregorian')
 }

@@ -126,8 +126,9 @@ describe('a cluster of the library', () => {
   it("runs a transaction in its caller's context, and takes instances of classes as rows", async () => {
     class Person {
       id = 1
+      readonly #colour = 'teal'
       get COLOUR() {
-        return 'teal'
+        return this.#colour
       }
       get age() {
         throw new Error('This is no column.')

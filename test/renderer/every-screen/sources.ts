@@ -138,8 +138,8 @@ export const sources: Readonly<Record<ClusterKind, readonly Source[]>> = {
       name: 'a saved cluster of this program',
       open: async (program) => {
         // The file has no vectors.
-        const { fruit: _fruit, ...rows } = await createTables(program)
-        return save(program, rows)
+        const tables = Object.entries(await createTables(program))
+        return save(program, Object.fromEntries(tables.filter(([name]) => name !== 'fruit')))
       },
     },
     { name: 'a saved DingoDB', open: async (program, parts) => save(program, await connectToDingoDB(program, parts)) },
