@@ -130,7 +130,7 @@ describe('a list of rows from DingoDB', () => {
     region.reportedRows = 4
     damage()
     const { tableId, range } = region
-    const request = { tableId, where: 'value <= 5', from: noBytes, rangeStart: range.start, rangeEnd: range.end }
+    const request = { tableId, where: 'value <= "5"', from: noBytes, rangeStart: range.start, rangeEnd: range.end }
     const page = procedures(openCluster(reader)).keyspace.filteredPage({ ...request, limit: 10, rowsBefore: 0 })
     await expect(clock.finish(page)).rejects.toMatchObject({ details: { reason: 'replicasDiffer' } })
   })
@@ -166,7 +166,7 @@ describe('a list of rows from DingoDB', () => {
   it("has the matches of every region's sample in a saved cluster, and is incomplete", async () => {
     const { run } = await setUp()
     await run('snapshot save s --keys 1')
-    const { status, stdout } = await run('scan --table T --keys --where value>0 --saved s')
+    const { status, stdout } = await run('scan --table T --keys --where value>"0" --saved s')
     expect([status, stdout]).toEqual([1, 'a\nx\n'])
   })
 

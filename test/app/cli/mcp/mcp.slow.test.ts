@@ -183,9 +183,9 @@ describe('mcp', () => {
     expect(formatClusterError(reworded, false)).not.toContain(MARKER)
   })
 
-  it.each([true, false])('says who may read a log if a node asks for its secret (rows: %s)', (showsRows) => {
+  it.each([true, false])('says that the server lacks the secret that a node asks for (rows: %s)', (showsRows) => {
     const error = explainConnectionFailure(secretNeeded('a:1', 'GetRaftLog', undefined))
-    expect(formatClusterError(error, showsRows)).toMatch(/Only the account(?!.*--secret-file)/)
+    expect(formatClusterError(error, showsRows)).toMatch(/lacks the node's secret(?!.*--secret-file)/)
   })
 
   it('keeps hostile names inside their marks, visible and short', () => {
