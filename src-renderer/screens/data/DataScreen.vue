@@ -244,8 +244,10 @@ async function closeForm(): Promise<void> {
 /** Closes the form and selects its row at once, so that the user's next keys do not depend on the cluster. */
 function saveForm(write: RowWrite, isWatched: boolean): void {
   writeRow({ ...write, onTrace: isWatched ? prepareLive() : undefined })
+  const savedHex = bytesToHex(write.pair.key.bytes)
+  if (write.isNew) rowsView.value?.noteAddition(savedHex)
   void closeForm()
-  void updateQuery({ key: bytesToHex(write.pair.key.bytes) })
+  void updateQuery({ key: savedHex })
 }
 
 function close(): void {

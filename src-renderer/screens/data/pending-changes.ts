@@ -185,5 +185,13 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
   const failed = computed(() => unsaved.value.filter(({ failure }) => failure !== undefined))
   const isSaving = (key: KeyView) => effectsOn(key).some(({ change }) => change.failure === undefined)
 
-  return { regions, failed, rowAt, changeAt, isSaving, add, settle, discard }
+  /** Whether the user has added a row with this key, in hex, but the list shows a stored one in its place. */
+  function hasBlockedAddition(hex: string): boolean {
+    const rows = unsaved.value.flatMap(remainingRows).filter((row) => hexOf(row) === hex)
+    const last = rows.findLast(({ whole }) => whole !== undefined)
+    const shown = last?.isAddition ? rowAt(last.key) : undefined
+    return shown !== undefined && shown.key !== last?.key
+  }
+
+  return { regions, failed, hasBlockedAddition, rowAt, changeAt, isSaving, add, settle, discard }
 })

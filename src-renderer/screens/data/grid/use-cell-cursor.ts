@@ -54,13 +54,21 @@ export function useCellCursor(options: CursorOptions) {
   const activeIndex = computed(rows.lastIndex)
   const activePlace = ref(0)
   const anchorPlace = ref(0)
-  const selectedPlaces = computed(() => ({
-    first: Math.min(anchorPlace.value, activePlace.value),
-    last: Math.max(anchorPlace.value, activePlace.value),
-  }))
-
   /** Whether whole rows are selected. One cell never counts as a row, even in a table with a single column. */
   const hasWholeRows = ref(false)
+  const selectedPlaces = computed(() => ({
+    first: hasWholeRows.value ? 0 : Math.min(anchorPlace.value, activePlace.value),
+    last: hasWholeRows.value ? lastPlace() : Math.max(anchorPlace.value, activePlace.value),
+  }))
+
+  /** The key from which the next move begins. It outlasts the selection, which a deletion or closing the details ends. */
+  const lastId = ref<string>()
+  watch(rows.activeId, (id) => (lastId.value = id ?? lastId.value), { immediate: true, flush: 'sync' })
+  /** Whether the selection has ended at a row that has left the list, as after its deletion. */
+  const isBetweenRows = computed(
+    () =>
+      lastId.value !== undefined && rows.activeId.value === undefined && !lines().some(({ id }) => id === lastId.value),
+  )
 
   /** The move that has met a gap, and the row at which the cursor waits. */
   const waitingMove = shallowRef<Move & { readonly gap: CursorGap; readonly reachedId: string }>()
@@ -70,6 +78,7 @@ export function useCellCursor(options: CursorOptions) {
   )
 
   function moveToColumn(place: number, isExtending = false): void {
+    if (isExtending && place === activePlace.value && hasWholeRows.value) return
     activePlace.value = clamp(place, 0, lastPlace())
     if (!isExtending) anchorPlace.value = activePlace.value
     hasWholeRows.value = Math.abs(activePlace.value - anchorPlace.value) === Math.max(1, lastPlace())
@@ -84,11 +93,7 @@ export function useCellCursor(options: CursorOptions) {
     else if (index !== activeIndex.value) rows.extendTo(index)
   }
 
-  function selectAllColumns(): void {
-    activePlace.value = 0
-    anchorPlace.value = lastPlace()
-    hasWholeRows.value = true
-  }
+  const selectAllColumns = () => void (hasWholeRows.value = true)
 
   function selectAll(): void {
     selectAllColumns()
@@ -143,9 +148,8 @@ export function useCellCursor(options: CursorOptions) {
    */
   function moveBy(count: number, place: number, isExtending = false): number {
     moveToColumn(place, isExtending)
-    const activeId = rows.activeId.value
-    if (Number.isFinite(count) && activeId !== undefined) {
-      const { fromId = activeId, rows: earlierCount = 0 } = waitingMove.value ?? {}
+    if (Number.isFinite(count) && lastId.value !== undefined) {
+      const { fromId = lastId.value, rows: earlierCount = 0 } = waitingMove.value ?? {}
       return carryOut({ fromId, rows: earlierCount + count, isExtending })
     }
     // Without a cursor, the first Down or Up selects the first row.
@@ -186,7 +190,7 @@ export function useCellCursor(options: CursorOptions) {
     if (pressed === undefined || event.buttons !== 1 || lines()[index]?.kind !== 'row') return
     pressed.isDragged ||= index !== pressed.index || placeOf(event) !== pressed.place
     if (!pressed.isDragged) return
-    anchorPlace.value = pressed.place
+    moveToColumn(pressed.place)
     moveToColumn(placeOf(event), true)
     draggedRows.value ??= marked()
     rows.extendTo(index, pressed.index)
@@ -236,6 +240,7 @@ export function useCellCursor(options: CursorOptions) {
     activeId: rows.activeId,
     waitingMove,
     lacksRow,
+    isBetweenRows,
     stopWaiting,
     moveToColumn,
     moveBy,

@@ -153,6 +153,20 @@ watch(
   },
   { flush: 'post' },
 )
+/** Whether a part of the cursor's row is visible in a list of this height. */
+function showsCursor(listPx: number): boolean {
+  const screenPx = topPxOf(activeIndex.value) - offsetPx.value
+  return screenPx > -HEIGHTS_PX.row && screenPx < listPx - headingsPx.value
+}
+// The next keys change the cursor's row, so the user must see it. A form, an undo or a link can put the cursor on any
+// row, and an unsaved change takes a part of the height.
+watch(
+  [() => lines.value[activeIndex.value]?.id, heightPx],
+  ([id, nowPx], [oldId, oldPx]) => {
+    if (id !== undefined && !showsCursor(nowPx) && (id !== oldId || showsCursor(oldPx))) scrollTo(activeIndex.value)
+  },
+  { flush: 'post' },
+)
 // The browser forgets the position of a hidden screen.
 onActivated(() => scroller.value?.scrollTo({ top: offsetPx.value, left: scrollLeftPx.value }))
 const headingIndexOf = (regionId: number | undefined) =>
@@ -189,13 +203,22 @@ function reveal(index: number): void {
 }
 
 const stray = useStrayKeys(() => tableId ?? 'all')
+/** The key of the row that the form has added, while the cursor stays there. Keys are not meant for a stored row in its place. */
+let addedId: string | undefined
+const isAtBlockedAddition = () => addedId !== undefined && pending.hasBlockedAddition(addedId)
 /** Whether a key that changes a cell has no row to change. */
-const isAstray = () => stray.isActive.value || cursor.lacksRow.value
+const isAstray = () => stray.isActive.value || cursor.lacksRow.value || isAtBlockedAddition()
+/** Whether typed text has no row. After a deletion, the keys without text do nothing, so they need not be kept. */
+const isTextAstray = () => canWrite && (isAstray() || cursor.isBetweenRows.value)
 function endStraying(): void {
+  addedId = undefined
   stray.end()
   cursor.stopWaiting()
 }
-watch(cursor.activeId, stray.end)
+watch(cursor.activeId, (id) => {
+  if (id !== addedId) addedId = undefined
+  stray.end()
+})
 watch(stray.isActive, cursor.stopWaiting)
 
 async function editCell(index: number, place: number, typed?: string): Promise<void> {
@@ -328,7 +351,7 @@ function onPaste(event: ClipboardEvent): void {
   if (edit.cell.value !== undefined) return
   event.preventDefault()
   const copied = event.clipboardData?.getData('text/plain')
-  if (isAstray()) stray.add(copied ?? '')
+  if (isTextAstray()) stray.add(copied ?? '')
   else paste(copied)
 }
 
@@ -340,11 +363,11 @@ const isCharacter = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent) =>
 function beginsValue(key: string): boolean {
   const [row] = selection.rows.value
   const canEdit = row && edit.whyReadOnly(row) === undefined && !columns.value[activePlace.value]?.isKey
-  return activeIndex.value >= 0 && key !== ' ' && (key !== '?' || canEdit === true)
+  return key !== ' ' && (isTextAstray() || (activeIndex.value >= 0 && (key !== '?' || canEdit === true)))
 }
 
 const typeText = (typed: string) =>
-  isAstray() ? stray.add(typed) : void editCell(activeIndex.value, activePlace.value, typed)
+  isTextAstray() ? stray.add(typed) : void editCell(activeIndex.value, activePlace.value, typed)
 
 /** Takes a key that would act on the wrong row, and returns whether it has. Moves count as long as nothing is typed. */
 function takeStrayKey(event: KeyboardEvent): boolean {
@@ -353,7 +376,7 @@ function takeStrayKey(event: KeyboardEvent): boolean {
   const isShortcut = event.ctrlKey || event.metaKey
   const changesRow = isShortcut ? /^[ex]$/.test(key) : /^(?:Enter|F2|Delete|Backspace)$/.test(key)
   const isMove = /^(?:Arrow|Page|Home|End|Tab)/.test(key)
-  if (key === 'Escape' && (stray.isActive.value || cursor.waitingMove.value)) endStraying()
+  if (key === 'Escape' && (stray.isActive.value || cursor.waitingMove.value || isAtBlockedAddition())) endStraying()
   else if (isCharacter(event)) stray.add(key)
   else if (changesRow || (stray.isActive.value && (isMove || (isShortcut && key === 'z')))) stray.addKey(key)
   else return false
@@ -391,6 +414,7 @@ function preventTouchMenu(event: PointerEvent): void {
 
 defineExpose({
   focus,
+  noteAddition: (keyHex: string) => void (addedId = keyHex),
   activeColumn: () => columns.value[activePlace.value],
   async scrollToRegion(regionId: number): Promise<void> {
     targetRegionId.value = regionId

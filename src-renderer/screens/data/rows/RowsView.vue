@@ -166,6 +166,7 @@ const rowMenu = computed(() => [
 defineExpose({
   finishEdit: edit.save,
   focus: () => rowList.value?.focus(),
+  noteAddition: (keyHex: string) => rowList.value?.noteAddition(keyHex),
   activeColumn: () => rowList.value?.activeColumn(),
   scrollToRegion: (regionId: number) => void rowList.value?.scrollToRegion(regionId),
 })

@@ -55,7 +55,7 @@ function planGestures(random: Random, hasColumns: boolean): Gesture[] {
       { steps: [{ paste: other }], texts: [other] },
       { steps: Array.from({ length: random.integer(1, 3) }, () => pick(random, ['ArrowUp', 'ArrowDown', 'PageDown'])) },
       { steps: ['Ctrl+z', 'ArrowDown'] },
-      { steps: ['Shift+ ', 'Delete', 'ArrowDown', 'End'] },
+      { steps: ['Shift+ ', 'Delete', pick(random, ['ArrowDown', 'ArrowDown', 'Ctrl+z'])] },
       { steps: [{ linkTo: rowName(pick(random, [MIDDLE + 4, 149, 400])) }, 'ArrowDown'] },
       { steps: [{ clickColumn: hasColumns ? random.integer(2, 3) : 2 }] },
     ])
@@ -204,12 +204,16 @@ async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?
     await flushPromises()
     const mayStartFault = slowness && faultsOf(page, table, slowness, log)
     let played = 0
+    const selectedHex = () => page.router.currentRoute.value.query['key']?.toString()
+    const endHex = firstRows.get(rowName(ROWS - GESTURES))?.hex ?? ''
+    let cursorHex = ''
     for (const { steps, texts = [] } of gestures) {
       await mayStartFault?.()
       log.push(
         steps.map((step) => (typeof step === 'string' && step.length === 1 ? step : JSON.stringify(step))).join(''),
       )
       for (const step of steps) {
+        cursorHex = selectedHex() ?? cursorHex
         if (typeof step === 'string') pressKey(step)
         else if ('paste' in step) pasteText(step.paste)
         else if ('linkTo' in step) {
@@ -218,6 +222,9 @@ async function play(gestures: readonly Gesture[], hasColumns: boolean, slowness?
           await page.wait(4_000)
         } else click(all(`.row-list [aria-selected=true] [aria-colindex="${step.clickColumn}"]`)[0])
         await (slowness ? flushPromises().then(() => page.wait(30)) : page.settle())
+        // Below the last row, Down takes the nearest one.
+        if (step === 'ArrowDown' && !slowness && cursorHex < endHex)
+          expect((selectedHex() ?? '') > cursorHex, `Down moves down after:\n${log.join('\n')}`).toBe(true)
       }
       if (all('.unsaved-change textarea').length > 0) break
       played += 1
@@ -252,6 +259,19 @@ it.each(seeds)('gives the same table on a slow cluster, or shows the difference 
   const story = slow.log.join('\n')
   expect(differences, story).toEqual([])
   if (slow.keptText !== undefined) expect(slow.keptText, story).toContain(gestures[slow.played]?.texts?.[0] ?? '')
+})
+
+it.each([
+  { name: 'a deletion', steps: ['Shift+ ', 'Delete'], rowCount: ROWS - 1 },
+  {
+    name: 'a refused addition',
+    steps: ['Ctrl+i', ...rowName(MIDDLE + 4).split(''), 'Tab', 'x', 'Enter'],
+    rowCount: ROWS,
+  },
+])('keeps what is typed after $name, and writes it to no row', async ({ steps, rowCount }) => {
+  const { rows, keptText } = await play([{ steps: [...steps, ...'new'.split(''), 'Tab', 'x', 'Enter'] }], false)
+  expect([...rows.values()].map(({ text }) => text)).toEqual(Array.from({ length: rowCount }, () => 'old'))
+  expect(keptText).toBe('new\tx\n')
 })
 
 const fewSeeds = seeds.slice(0, seeds.length / 2)
