@@ -3,7 +3,6 @@ import { Worker } from 'node:worker_threads'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { LibraryRoot, ScanBatches } from './library-worker'
 import { ObjectLink, Opaque, withStack } from './object-link'
-import { withPlainRows } from './plain-rows'
 
 /** The worker thread that all open clusters and clients share. It ends with the last of them. */
 export class LibraryThread {
@@ -12,7 +11,6 @@ export class LibraryThread {
   readonly #worker = new Worker(join(__dirname, 'library-worker.cjs'), { execArgv: [] })
   readonly #link = new ObjectLink({
     post: (message) => this.#worker.postMessage(message),
-    prepareArguments: withPlainRows,
     // The result of a transaction's work comes back as the same value.
     prepareResult: (result) => new Opaque(result),
     wrapMethod: (name, call) => (name.startsWith('scan') ? (...args) => scanOf(call, args, new Error()) : undefined),

@@ -6,6 +6,7 @@ import { Buffer } from 'node:buffer'
 import { isDate, isUint8Array } from 'node:util/types'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { methodsOf } from '#base/methods-of'
+import { withPlainRows } from './plain-rows'
 
 type Fields = ReadonlyArray<readonly [name: string, value: Wire]>
 type Methods = ReadonlyArray<readonly [name: string, isEnumerable: boolean]>
@@ -33,8 +34,6 @@ export interface LinkEnd {
   readonly root?: object
   /** Converts the result of a local function before it is sent. */
   readonly prepareResult: (result: unknown) => unknown
-  /** Converts the arguments for a method of a remote object before they are sent. */
-  readonly prepareArguments?: (target: unknown, method: string, args: readonly unknown[]) => readonly unknown[]
   /** Makes the local method for a remote one. */
   readonly wrapMethod?: (name: string, call: (args: unknown[], site: Error) => Promise<unknown>) => Method | undefined
   /** Receives whether any call awaits its answer. */
@@ -92,7 +91,7 @@ export class ObjectLink {
     return new Promise((resolve, reject) => {
       const call = ++this.#lastId
       try {
-        const args = this.#end.prepareArguments?.(target, name, given) ?? given
+        const args = withPlainRows(target, name, given)
         this.#end.post({ kind: 'call', call, id, name, args: this.#encode(args) })
       } catch (cause) {
         throw new SandboxError(
