@@ -55,7 +55,7 @@ export interface EntryCheck extends RegionCondition {
 /** A condition on a store's latest report of its replica. */
 export interface ReplicaCheck extends RegionCondition {
   readonly kind: 'replica'
-  /** The store whose report is checked, or 0 for whichever store leads the region. */
+  /** The store whose report is checked, or 0 for the region's leader. */
   readonly storeId: number
   readonly state?: DingoEnumName<ReplicaStateName> | undefined
   /** Whether the replica must lead its group. */

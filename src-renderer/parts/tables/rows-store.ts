@@ -73,7 +73,7 @@ export const useRowsStore = defineStore('rows', () => {
   }
 
   /**
-   * Reloads the list for these ranges. It reads the same keys as before, wherever they are and whichever regions have them
+   * Reloads the list for these ranges. It reads the same keys as before, even if other regions have them
    * now, so the rows around the cursor stay listed. The old list stays until then, and so do the rows of regions that
    * cannot be read.
    * @param ranges ranges in key order, which must not overlap

@@ -34,7 +34,7 @@ export interface View {
 
 type Views<Name extends string = never> = Readonly<Record<Name, View> & Record<string, View>>
 
-/** Returns the views of each screen. The first one of a screen is shown wherever the screen is offered. */
+/** Returns the views of each screen. The first one of a screen is shown on every source that offers the screen. */
 export function viewsOf({ tableId, cell, regionId, storeId, capabilities }: Subject) {
   const region = `/regions/${regionId}`
   // The program has seen the creation of the table only if it runs the nodes.

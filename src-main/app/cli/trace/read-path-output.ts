@@ -6,7 +6,7 @@ import { readPathTable, type ReadPathView } from '#tools/inspection/engines/comm
 import { readReadPath } from '#tools/inspection/engines/read-path'
 import { textTable } from '../output/format'
 
-/** The path of a traced get in the raw engine, or why the store did not tell it. */
+/** The path of a traced get in the raw engine, or why the store did not report it. */
 export type ReadPathResult = ReadPathView | { readonly error: string }
 
 /** Asks a store for the path. A failure does not fail the command, because the get itself has succeeded. */

@@ -61,7 +61,7 @@ export interface TableDetail extends TableSizeView {
   readonly partitions: PartitionView[]
   /** The bytes that the store has before the keys from each `start` on. Undefined with transactions or hash partitions. */
   readonly rawPrefixes?: ReadonlyArray<{ readonly start: Uint8Array; readonly prefix: Uint8Array }> | undefined
-  /** Undefined if this program cannot tell in which partition a key belongs. */
+  /** Undefined if this program does not know in which partition a key belongs. */
   readonly newRows?: NewRowLayout | undefined
   /** Whether some keys of the table have no region, so that its list and its count can lack rows. */
   readonly lacksRegions?: boolean

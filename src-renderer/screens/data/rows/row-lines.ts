@@ -2,7 +2,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import { countBefore, isRead, type KeySpan, type RegionRows } from '#renderer/parts/tables/region-rows'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 
-/** A line of the list. `rest` stands for keys that are not read yet, in the region with the index `place`. */
+/** A line of the list. `rest` represents keys that are not read yet, in the region with the index `place`. */
 export type ListLine =
   | { readonly kind: 'region'; readonly id: string; readonly region: RegionRows }
   | { readonly kind: 'row'; readonly id: string; readonly region: RegionRows; readonly row: PairView }

@@ -112,7 +112,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     async (input) => ({ id: input.id, ...(await vectors.row.query(input)) }),
     { input: () => selected.value, isManual: true },
   )
-  /** The selected row as the user sees it. Until it is read, the listed row stands in, which may have only its first numbers. */
+  /** The selected row as the user sees it. Until it is read, this is the listed row, which may have only its first numbers. */
   const shownSelection = computed(() => {
     const { tableId, id } = selected.value ?? {}
     if (id === undefined) return undefined

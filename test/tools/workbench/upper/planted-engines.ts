@@ -107,7 +107,7 @@ const liveScan = (name: string, page: string, run: UpperRunName = 'differential'
   engine: 'template',
 })
 
-/** Gives the template a mistake that needs more than `limit` calls in flight. `isBusy` tells the code in `mistake` so. */
+/** Gives the template a mistake that needs more than `limit` calls in flight. The code in `mistake` reads that from `isBusy`. */
 const whenBusy = (limit: number, name: string, method: 'write' | 'get', mistake: string): PlantedEngine => ({
   ...planted(1, `above ${limit} calls ${name}`, 'concurrency', '', 3, [
     'export default',

@@ -131,6 +131,6 @@ const quote = (word: string): string =>
 
 const inQuotes = (word: string): string => `"${word.replaceAll('"', '""')}"`
 
-/** Creates the error INVALID_ARGUMENT for a filter. `details.field` tells it from the errors of a scan. */
+/** Creates the error INVALID_ARGUMENT for a filter. `details.field` distinguishes it from the errors of a scan. */
 export const invalidFilter = (message: Text, advice?: Text): SandboxError =>
   new SandboxError('INVALID_ARGUMENT', message, { advice, details: { field: 'where' } })
