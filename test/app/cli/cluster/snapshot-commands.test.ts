@@ -1,9 +1,10 @@
 import { resolve } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { RealClock, type Clock } from '#base/env'
+import type { Clock } from '#base/env'
 import { SimulatedClock } from '#base/env/simulated'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { useInlineGzip } from '#test/support/inline-gzip'
+import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { CommandLine } from '../support'
 
 let cluster: FakeDingoDB
@@ -13,7 +14,8 @@ async function openCluster(clock: Clock): Promise<void> {
   line = new CommandLine(clock)
   line.connect = ({ readOnly }) => cluster.client({ readOnly })
 }
-beforeEach(() => openCluster(new RealClock()))
+// In real time, a heartbeat between two commands would change the `updatedAtMs` of regions.
+beforeEach(() => openCluster(new SleepDrivenClock()))
 afterEach(() => {
   vi.restoreAllMocks()
   return cluster.close()
@@ -43,8 +45,8 @@ describe('snapshot', () => {
   it('judges the heartbeats of a saved cluster by the time when it was saved', async () => {
     await cluster.stop(cluster.store(20_003))
     await line.run('snapshot', 'save', 'a')
-    const nextDayMs = Date.now() + 86_400_000
-    vi.spyOn(RealClock.prototype, 'wallTimeMs').mockReturnValue(nextDayMs)
+    const nextDayMs = cluster.clock.wallTimeMs() + 86_400_000
+    vi.spyOn(cluster.clock, 'wallTimeMs').mockReturnValue(nextDayMs)
     const { stores } = (await line.json('status', '--saved', 'a')) as { readonly stores: readonly object[] }
     expect(stores.map((store) => 'state' in store && store.state)).toEqual(['NORMAL', 'NORMAL', 'NORMAL'])
   })
