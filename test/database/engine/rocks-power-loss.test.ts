@@ -3,6 +3,8 @@ import { basename } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { RocksEngine } from '#database/engine/single-replica/single-replica-engine'
+import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
+import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawRocksEngine } from '#database/raw-engines/rocks/raw-rocks-engine'
 import { needs } from '#test/support/capabilities'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
@@ -27,10 +29,15 @@ class WatchedDisk extends RealDisk {
   }
 }
 
-async function start(directory: string, disk = new RealDisk()) {
+const columnFamilies = ['meta', 'data', 'lock', 'write']
+
+const start = (directory: string, disk = new RealDisk()) =>
+  startOn(() => RawRocksEngine.open({ directory, columnFamilies, disk }))
+
+async function startOn(openRawEngine: () => Promise<RawEngine>) {
   const fixture = await singleReplicaFixture(
     (options) => new RocksEngine(options),
-    () => RawRocksEngine.open({ directory, columnFamilies: ['meta', 'data', 'lock', 'write'], disk }),
+    openRawEngine,
     async () => undefined,
   )
   const store = new ConformanceContext(fixture)
@@ -75,3 +82,20 @@ it(
     }
   },
 )
+
+it('keeps an acknowledged row in a crash on a raw engine without a log', async () => {
+  const place = await temporaryDiskDirectory('crash-')
+  onTestFinished(() => rm(place, { recursive: true, force: true }))
+  const startIn = (name: string) =>
+    startOn(() =>
+      RawMemEngine.open({ columnFamilies, storage: { disk: new RealDisk(), directory: `${place}/${name}` } }),
+    )
+  const { store, region, close } = await startIn('data')
+  await store.write(region, put({ a: '1' }))
+  await cp(`${place}/data`, `${place}/crashed`, { recursive: true, filter: (path) => !/lock[^/\\]*$/i.test(path) })
+  await close()
+
+  const restarted = await startIn('crashed')
+  expect(await restarted.store.pairs(restarted.region)).toEqual(['a=1'])
+  await restarted.close()
+})

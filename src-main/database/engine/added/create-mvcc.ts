@@ -21,7 +21,7 @@ import { MvccReader } from '../mvcc/mvcc-reader'
 import { MvccStore } from '../mvcc/mvcc-store'
 import { RegionCollector } from '../mvcc/region-collector'
 import { encodeRange } from '../mvcc/version-codec'
-import { recordAfterBatch } from '../single-replica/region-writer'
+import { recordAfterBatch, syncUnlessWritesDo } from '../single-replica/region-writer'
 import type { Mvcc, MvccRegion } from './upper-engine-module'
 
 export interface MvccParts {
@@ -91,6 +91,7 @@ async function openRegion(
     // The rows and the record go into one write, so that they agree after a power loss.
     mvcc.putRecord(batch, region.id, nextRecord)
     await mvcc.write(context, batch, { sync: rawEngine.supports.syncWrites })
+    await syncUnlessWritesDo(rawEngine)
     record = nextRecord
   }
   const write: MvccRegion['write'] = (context, datum, beforeSave) => {

@@ -1,6 +1,6 @@
 import { assert } from '#base/errors/assert'
 import type { Replica, VersionBounds } from '#database/model/replica'
-import type { CallCause } from '#database/raw-engines/raw-engine'
+import type { CallCause, RawEngine } from '#database/raw-engines/raw-engine'
 import type { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { stage, stageOfRawWrite, type Tracer } from '#database/tracing/stage'
 import type { TraceProbe, OpenStage, RequestTrace } from '#database/tracing/trace-probe'
@@ -230,10 +230,8 @@ export class RegionWriter {
 
   async #writeDurably(batch: RawWriteBatch, cause: CallCause): Promise<void> {
     const { rawEngine } = this.#store
-    const { syncWrites, survivesProcessDeath } = rawEngine.supports
-    await this.#store.write(batch, { sync: syncWrites, ...cause }) // @stage rawEngine.write:rawWriteAlone
-    // An engine that does not even survive its process has no log, and would write all its data for each sync.
-    if (survivesProcessDeath && !syncWrites) await rawEngine.sync()
+    await this.#store.write(batch, { sync: rawEngine.supports.syncWrites, ...cause }) // @stage rawEngine.write:rawWriteAlone
+    await syncUnlessWritesDo(rawEngine)
   }
 
   /**
@@ -258,6 +256,14 @@ function addedBytes({ work, command }: TimestampedWrite): number {
   if (!(work instanceof Uint8Array)) return bytesAddedByDatum(work)
   assert(command.transaction !== undefined, 'an encoded command belongs to a transaction')
   return bytesAddedByTransaction(command.transaction.request)
+}
+
+/**
+ * Makes the writes so far durable on a raw engine that keeps data, but cannot sync a single write. A raw engine without a
+ * log then writes all its data.
+ */
+export async function syncUnlessWritesDo(rawEngine: RawEngine): Promise<void> {
+  if (rawEngine.supports.persistent && !rawEngine.supports.syncWrites) await rawEngine.sync()
 }
 
 /** Returns the record of a region without Raft after one more batch. Its applied index counts the batches. */

@@ -137,7 +137,7 @@ export const en = {
   mayLoseRows: {
     memory: '{reason} MemEngine loses all rows when its store restarts.',
     rocks:
-      '{reason} The table has no replication. If its store uses the raw engine memory, or is a DingoDB that has lost power, import the whole file again.',
+      '{reason} The table has no replication. If its store is a DingoDB that has lost power, import the whole file again.',
   },
   keyExists: 'A row with this key exists already.',
 } as const

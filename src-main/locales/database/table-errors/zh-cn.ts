@@ -128,8 +128,7 @@ export const zhCN: Texts<typeof en> = {
     '第 {line} 行已写入，但现在不在表中。这张表只有一个副本：如果没有其他客户端修改过数据，就说明它的 Store 在重启时丢失了行。',
   mayLoseRows: {
     memory: '{reason}Store 重启后，MemEngine 会丢失所有行。',
-    rocks:
-      '{reason}这张表只有一个副本。如果它的 Store 的底层引擎是 memory，或者是曾断电的 DingoDB，请重新导入整个文件。',
+    rocks: '{reason}这张表只有一个副本。如果它的 Store 是曾断电的 DingoDB，请重新导入整个文件。',
   },
   keyExists: '已有这个 key 的行。',
 }
