@@ -190,6 +190,8 @@ describe('command doctor', () => {
         ACCOUNTS/103, by transaction 57649315378626560 since 2026-12-19 23:24:45 UTC
         What to do: Wait if its client is still working. Otherwise, end the transaction: "dingo-sandbox lock resolve --hex 74000000000000046f8000006600000001".
 
+      Affected tables: GC_DELETE_RANGE (fails), ORDERS (unknown), MEMBERS (unknown), PRICES (unknown), ACCOUNTS (unknown), USER (unknown), ANALYZE_TASK (unknown), TABLE_BUCKETS (unknown), DINGO_DDL_JOB (unknown), DINGO_DDL_HISTORY (unknown), and 17 more.
+
       8 problems found in 77 regions on 3 stores. Not fully checked: automatic work, the health of regions, the metadata of replicas, old locks, and versions.
       "
     `)

@@ -4,7 +4,7 @@ import { printableLine } from '#base/strings/visible-text'
 import { english, render } from '#locales/text'
 import type { Problem } from '#tools/inspection/diagnosis/common/problem'
 import { diagnoseCluster, diagnoseOutage, type Diagnosis } from '#tools/inspection/diagnosis/diagnose'
-import { formatProblem, verdictJson } from '#tools/inspection/diagnosis/findings'
+import { affectedTablesLine, formatProblem, verdictJson } from '#tools/inspection/diagnosis/findings'
 import type { FolderSource } from '#tools/inspection/folder-source'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { fullName, shortName } from '#tools/operations/find-table'
@@ -36,6 +36,7 @@ With --folder, it checks every block of every file, and names the damaged files 
     await printResult(context, options, result, () =>
       [
         ...problems.map((problem) => formatProblem(problem, { nodes, program })),
+        ...affectedTablesLine(diagnosis),
         ...connectionHint(problems, options),
         ...exportHint(tablesInFolders, options, program),
         summary ?? [],

@@ -1,6 +1,6 @@
 import { english, hiddenKeys, render, type Rendering } from '#locales/text'
 import type { Problem } from '#tools/inspection/diagnosis/common/problem'
-import { findingOf } from '#tools/inspection/diagnosis/findings'
+import { affectedTablesLine, findingOf } from '#tools/inspection/diagnosis/findings'
 import { connectAndDiagnose, connectionHint } from '../doctor/doctor-command'
 import { clusterLink, quoteUntrusted, sanitizeLine } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
@@ -20,13 +20,14 @@ export const doctorTool = ({ options, showsRows }: McpSettings) =>
     input: {},
     source: 'cluster',
     async run(_input, context) {
-      const { problems, nodes, summary } = (await connectAndDiagnose(context, options)).diagnosis
+      const { diagnosis } = await connectAndDiagnose(context, options)
+      const { problems, nodes, summary } = diagnosis
       const lines = problems.flatMap((problem) => problemLines(problem, showsRows, { nodes, program: context.program }))
       if (summary === undefined) return { lines, next: [] }
       const hasRegions = problems.some(({ regionIds }) => regionIds.length > 0)
       const hidesKey = !showsRows && problems.some(({ advice }) => render(advice, hiddenKeys) !== english(advice))
       return {
-        lines: [summary, ...lines],
+        lines: [summary, ...affectedTablesLine(diagnosis), ...lines],
         next: [
           ...connectionHint(problems, options),
           ...(hidesKey ? [`KEY is hidden without --rows. The user sees it with "${context.program} doctor".`] : []),

@@ -54,6 +54,18 @@ export function formatProblem(problem: Problem, rendering: Rendering): string {
   return [headline, ...lines, `What to do: ${advice}`].join('\n  ')
 }
 
+const MAX_NAMED_TABLES = 10
+
+/** Returns a line that names the affected tables with their states, the worst first, unless all of them work. */
+export function affectedTablesLine({ tables }: Pick<Verdict, 'tables'>): readonly string[] {
+  const impaired = tables.filter(({ state }) => state !== 'works')
+  const named = impaired
+    .slice(0, MAX_NAMED_TABLES)
+    .map(({ name, state }) => `${name} (${state.replace('rows-', 'rows ')})`)
+  if (impaired.length > named.length) named.push(`and ${(impaired.length - named.length).toLocaleString('en')} more`)
+  return named.length === 0 ? [] : [printableLine(`Affected tables: ${named.join(', ')}.`)]
+}
+
 /** Sums up the verdict on a cluster, and names the checks that it lacks. */
 export function summarizeVerdict({ outcome, checks, problems }: Verdict, overview: ClusterOverview): string {
   const { regionCount, folders, stores } = overview
