@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { runProgram } from '#test/app/cli/program'
+import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { dingoFolders, writeFiles } from '#test/tools/folders/support'
 import { apiOfPage } from './support/api-of-page'
 import { expectAccessible } from './support/page-checks'
@@ -9,7 +10,7 @@ import { until } from './support/until'
 import { windowOrBrowser } from './support/window-hosts'
 
 describe.each(await windowOrBrowser())('$name', (host) => {
-  it('opens the folder of a killed store, and then that of a damaged one of DingoDB', async (context) => {
+  it('opens the folder of a killed store, then that of a damaged one of DingoDB, and then a running DingoDB', async (context) => {
     await host.require(context)
     const userData = temporaryDirectory()
     await writeFiles(userData.path, await dingoFolders('store-damaged'))
@@ -55,5 +56,16 @@ describe.each(await windowOrBrowser())('$name', (host) => {
     await go('/data')
     await page.getByRole('link', { name: /^DM/ }).click()
     await see('Some rows are missing here.')
+
+    // every-screen.real.test.ts reads the other views, but without the built program and without gRPC.
+    const dingoDB = await FakeDingoDB.open({ overGrpc: true })
+    onTestFinished(() => dingoDB.close())
+    const coordinators = dingoDB.coordinators.map(({ address }) => address)
+    const saved = await api.connections.save.mutate({ name: 'staging', colour: 'blue', coordinators, addressRules: [] })
+    await api.connections.open.mutate({ connectionId: saved.connectionId })
+    await see('Remote, read-only')
+    const tables = (await api.tables.tree.query()).flatMap((schema) => schema.tables)
+    await go(`/data/${tables.find(({ name }) => name === 'ORDERS')?.tableId}`)
+    await page.getByRole('toolbar').getByText('h to p').waitFor()
   })
 })

@@ -21,6 +21,10 @@ import { inspectedOf, VIEWS_WITHOUT_SOURCE, viewsOf, type Subject, type View } f
 /** The simulated time in which a view must show its content, in ms. */
 const PATIENCE_MS = 6_000
 const LOOK_MS = 200
+const WIDE = { width: 1440, height: 900 }
+const NARROW = { width: 390, height: 800 }
+/** The screens that every source offers. */
+const COMMON_SCREENS = ['data', 'regions', 'stores']
 
 interface Run {
   readonly host: PageHost
@@ -77,11 +81,12 @@ class SourceVisit {
     const rows = await program.finish(this.#source.open(program, parts, random))
     const [first, ...others] = await program.finish(subjectsOf(program, rows))
     if (first === undefined) throw new Error(`The test knows no row of ${this.#source.name}.`)
-    this.#window = await SimulatedWindow.open(host, program, { size: { width: 1440, height: 900 } }, report)
+    this.#window = await SimulatedWindow.open(host, program, { size: WIDE }, report)
     const { only } = this.#source
     const screens = only === undefined ? shuffled(await this.#window.probe('screenNames'), random) : [only]
     for (const screen of screens.filter((name) => name !== 'lab')) await this.#visitScreen(screen, first)
     for (const subject of others) await this.#visitScreen('data', subject)
+    await this.#visitNarrowData([first, ...others])
     if (only === undefined) await this.#visitPanes(first)
     // The Lab comes last, because it ends the look into one of its runs.
     if (screens.includes('lab')) await this.#visitScreen('lab', first)
@@ -98,7 +103,10 @@ class SourceVisit {
       this.#place = `${screen} ${name}`
       await this.#window.goTo(address)
       // The program leaves a screen that the source does not offer.
-      if ((await this.#window.probe('readView')).screen !== screen) return
+      if ((await this.#window.probe('readView')).screen !== screen) {
+        if (COMMON_SCREENS.includes(screen)) this.#fail('The program has left the screen.')
+        return
+      }
       const shown = await this.#read(`${screen} ${name}`, 'text', shows)
       for (const other of shown.offered) {
         offered.add(other)
@@ -106,6 +114,17 @@ class SourceVisit {
         if (allViews[otherScreen]?.[otherView] === undefined) this.#fail(`views.ts lacks the view ${other}.`)
       }
     }
+  }
+
+  /** Reads the rows in a narrow window, where the names of regions compete for room with the badges of their stores. */
+  async #visitNarrowData(subjects: readonly Subject[]): Promise<void> {
+    await this.#window.resize(NARROW)
+    for (const subject of subjects) {
+      const { address, shows } = viewsOf(subject).data.rows
+      await this.#window.goTo(address)
+      await this.#read('data rows in a narrow window', 'text', shows)
+    }
+    await this.#window.resize(WIDE)
   }
 
   /** Reads the inspector and the bottom panel, which open beside any screen. */
@@ -134,6 +153,7 @@ class SourceVisit {
       shown = await this.#window.probe('readView')
     }
     for (const error of shown.errors) this.#fail(error)
+    for (const badge of shown.overflowingBadges) this.#fail(`The id ${badge} runs over the edge of its badge.`)
     if (shown.isLoading) this.#fail('It is still loading.')
     if (!isShown(shown[part])) this.#fail(`It lacks ${String(shows)}: ${shown[part].slice(-400)}`)
     this.#run.read.push(place)

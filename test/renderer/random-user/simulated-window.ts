@@ -105,6 +105,11 @@ export class SimulatedWindow {
     await this.#did(`go to ${address.replace(/trace=\w+&?/, '')}`)
   }
 
+  async resize(size: Setup['size']): Promise<void> {
+    await this.#page.setViewportSize(size)
+    await this.#did(`resize to ${size.width} × ${size.height}`)
+  }
+
   async reload(): Promise<void> {
     this.#program.disconnect()
     this.#requests = []

@@ -21,6 +21,9 @@ export function readView() {
     panelTabs: textsOf('.bottom-panel [role=tab] > :first-child'),
     isLoading: textsOf('.loading-note').length > 0,
     errors: textsOf('.error-card, .failure[role=alert]'),
+    overflowingBadges: [...document.querySelectorAll<HTMLElement>('.store-mark')].flatMap((badge) =>
+      badge.scrollWidth > badge.clientWidth ? badge.innerText : [],
+    ),
     // Numbers choose a period of time, and no view.
     offered: [...switched.flatMap((value) => (/^\d+$/.test(value) ? [] : `${screen} ${value}`)), ...linked],
   }
