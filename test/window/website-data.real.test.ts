@@ -98,4 +98,9 @@ it('saves a cluster to a file, and shows one that is dropped on the page', async
   await page.evaluate(dropFile, { name: 'theirs.dingo-cluster', base64: file.toString('base64') })
   await page.getByRole('button', { name: /^Cluster: .*saved/i }).waitFor()
   expect(await page.getByRole('main').innerText()).toContain('my-first-cluster')
+  await page.evaluate(goToAddress, '/regions?view=table')
+  await page
+    .getByRole('row', { name: /people.* NORMAL/ })
+    .first()
+    .waitFor()
 })

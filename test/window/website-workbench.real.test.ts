@@ -157,6 +157,15 @@ describe('the Workbench of the website', () => {
     await page.getByText('The website runs only JavaScript.').waitFor()
   })
 
+  it('shows a dropped file of operations, and runs it on the example', async () => {
+    const operations = "# dingo-sandbox operations 1\nput default 'rose' 'red'\nget default 'rose'\n"
+    await page.evaluate(dropFile, { name: 'plants.ops', base64: Buffer.from(operations).toString('base64') })
+    await page.getByText('put rose = red').waitFor()
+    await page.getByRole('button', { name: 'Run on a raw engine' }).click()
+    await page.getByRole('menuitem', { name: 'my-engine.mjs' }).click()
+    await expect.poll(text, patiently).toMatch(/my-engine\.mjs .*\b2 (?:calls|operations)/)
+  })
+
   it('runs no code in the frame of the engines if a link opens it', async () => {
     await page.goto(new URL('engine-frame.html', page.url()).href)
     expect(await page.evaluate('[origin === "null", window.onmessage]')).toEqual([false, null])
