@@ -351,7 +351,10 @@ export class LabRun {
   async #findCause(branch: OpenBranch): Promise<void> {
     const { violation } = branch
     if (violation === undefined || branch.cause === undefined) return
-    const range = { from: firstEventOf(branch), to: Math.min(violation.event, finalChecksEventOf(branch)) }
+    // A run that ends before the first step of the proof can only make another mistake.
+    const firstReason = branch.story?.find(({ isReason, step }) => isReason === true && step !== undefined)
+    const from = Math.max(firstEventOf(branch), (firstReason?.event ?? 0) - 1)
+    const range = { from, to: Math.min(violation.event, finalChecksEventOf(branch)) }
     const stillViolates = async (event: number, seed: string): Promise<boolean> => {
       const sharedActions = actionsUpTo(branch, event)
       return this.#queue.runInBackground(async () => {

@@ -13,7 +13,7 @@ export interface RecordedReplica extends ReplicaMoment {
   readonly isGone: boolean
   /** The last entry reported as saved. Set only if a planted bug reports more than is on disk. */
   readonly claimedIndex?: number | undefined
-  /** The row of the last put, get or delete, as the store's raw engine has it. */
+  /** The row of the last request, or the first row of a batch, as the store's raw engine has it. */
   readonly row?: RowText | undefined
 }
 

@@ -28,7 +28,7 @@ import { summarizeResponse } from './summarize-response'
 import { tableNamesOf } from './table-names'
 
 const MAX_SHOWN_ENTRIES = 8
-const ROW_REQUESTS = /^(put|get|delete) /
+const ROW_REQUESTS = /^(put|get|delete|insert) /
 
 interface TrackedReplica {
   readonly regionId: number
@@ -180,7 +180,8 @@ export class RunRecorder implements RunObserver {
 
   /** Notes an action that is about to be performed. */
   starting({ form, values: [path = ''] }: Action): void {
-    if (ROW_REQUESTS.test(form)) this.#row.watch(this.#activeReplay.workload.encodePath(path))
+    if (ROW_REQUESTS.test(form) || form.startsWith('batch '))
+      this.#row.watch(this.#activeReplay.workload.encodePath(path))
   }
 
   performed(action: Action, response: unknown): void {

@@ -212,7 +212,8 @@ export const en = {
   },
   findingCause: 'Searching for the cause …',
   goToCause: 'Go to the cause',
-  causeText: 'The cause is the first event after which repairing all faults no longer helps.',
+  causeText:
+    'The cause is the first event, from the first bold step on, after which repairing all faults no longer helps.',
   soon: 'Next: {news}',
   writeValue: 'write {value} to {key}',
   ifMissing: '{write} (only if there is no such row)',

@@ -199,7 +199,7 @@ export const zhCN: Texts<typeof en> = {
   },
   findingCause: '正在查找原因……',
   goToCause: '转到原因',
-  causeText: '“原因”是第一个无法挽回的事件：从它开始，即使修复所有故障也无济于事。',
+  causeText: '“原因”是从第一个加粗步骤起，第一个无法挽回的事件：从它开始，即使修复所有故障也无济于事。',
   soon: '接下来：{news}',
   writeValue: '把 {value} 写入 {key}',
   ifMissing: '{write}（仅当该行不存在）',

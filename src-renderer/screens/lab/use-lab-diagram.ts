@@ -62,7 +62,7 @@ function markOn(
 const mayKeepUnsaved = (powerCutAction: string): boolean => !powerCutAction.endsWith(' keeps none')
 
 /** Matches the actions that the client's card shows. */
-const shownRequests = /^(put|get|delete|get-many|put-vector|delete-vector|search|call) /
+const shownRequests = /^(put|get|delete|insert|scan|batch|append|read|search|call)[ -]/
 
 /** Builds the Live screen's diagram for one event of a recorded run. Its menu actions fork the run at that event. */
 export function useLabDiagram(source: () => DiagramSource) {
@@ -292,11 +292,21 @@ export function useLabDiagram(source: () => DiagramSource) {
     return view && { ...view, isMarked: step !== undefined && (isRequestNew.value || isAnswerNew) }
   })
 
-  function requestView(): DiagramRequest | undefined {
-    const action = requestAction.value
+  /** The wrongly answered request, from its answer until the next request. */
+  const shownWrong = computed(() => {
     const { wrong } = source()
     const wrongAt = wrong?.endedAt ?? Infinity
-    if (wrong !== undefined && wrongAt <= event.value && wrongAt >= (action?.event ?? 0)) return wrongRequest(wrong)
+    return wrongAt <= event.value && wrongAt >= (requestAction.value?.event ?? 0) ? wrong : undefined
+  })
+  /** Whether a row is worth showing. The recording follows the last request's row, which a wrong answer need not be about. */
+  function isShownRow(key: string | undefined): boolean {
+    const wrong = shownWrong.value
+    return wrong === undefined || (wrong.wrongRow ?? wrong).key === key
+  }
+
+  function requestView(): DiagramRequest | undefined {
+    const action = requestAction.value
+    if (shownWrong.value !== undefined) return wrongRequest(shownWrong.value)
     if (action === undefined) return undefined
     const { answer, failure } = action
     const text = cardText(action.text)
@@ -349,7 +359,7 @@ export function useLabDiagram(source: () => DiagramSource) {
         hasRaft: onlyCopy.value === undefined,
         reason: statusOverrideOf(storeId, replica),
         line: lineOf(storeId, replica),
-        engine: { name: undefined, row: replica?.row },
+        engine: { name: undefined, row: isShownRow(replica?.row?.key) ? replica?.row : undefined },
         isRowChanged: newRows.value?.has(storeId) === true,
         ...markOn(storeId, replicas.value, source().step),
       }

@@ -174,3 +174,66 @@ it('does not say that a transaction got no answer if the run ends between two of
     'A transaction reads l/a and l/b twice, 30 s apart. It has not finished yet.',
   )
 })
+
+/** Its first batches alone would break another rule, long before the scan gets the value of a refused insert. */
+const twoMistakes = `dingo-lab 1
+seed 660852
+cluster 1+3
+network delay=1..3ms reorder=0.1
+disk sync=0.5..5ms
+messages 1
+engine durable
+segments 10000
+estimates 1000000
+set raft.tickMs 500
+set storeOfflineMs 5000
+set schedulers suggest
+set replicas 1
+set enable_repair_replica off
+set region_enable_auto_split suggest
+set region_max_size 2000
+set split_keys_number 4
+set repair_after_s 3
+bug double-writes
+@104/609.491ms   table people 4
+@160/843.519ms   batch put people/bob v7 if v5 and people/ada v8 if v6
+@160/844.346ms   put people/bob v3
+@160/844.862ms   put people/ada v4
+@162/846.093ms   batch put people/bob v5 if v3 and people/ada v6 if v4
+@185/1041.251ms  scan people/a to people/az
+@185/1042.126ms  insert people/ada v11
+@185/1042.378ms  batch delete people/bob and people/ada
+@185/1042.46ms   batch insert people/bob v12 and people/cal v13
+@186/1044.13ms   put people/bob v10
+@200/1073.476ms  batch delete people/cal and people/bob
+@215/1108.276ms  put people/bob v16
+@215/1108.354ms  batch delete people/bob and people/bob
+@215/1109.663ms  put people/bob v15 if v12
+@242/1176.164ms  batch put people/cal v19 and people/bob v20
+@242/1176.654ms  finish`
+
+it('finds no cause before the steps that prove the mistake', async () => {
+  const lab = LabRun.open(twoMistakes)
+  const { cause, story = [] } = await new Promise<LabBranch>((resolve) => {
+    lab.onChange(({ branches }) => branches[0]?.cause?.event !== undefined && resolve(branches[0]))
+  })
+  lab.close()
+  const proof = story.filter(({ isReason, step }) => isReason === true && step !== undefined)
+  expect(proof.map(({ step }) => step)).toEqual([6, 7])
+  expect(cause?.event).toBe(proof[0]?.event)
+})
+
+it('records the answers to batches, inserts and scans for the card of the client', async () => {
+  const { branch } = await record(`dingo-lab 1\nseed 1\ncluster 1+3
+@0/1000ms table people
+@0/3000ms batch put people/ada 1 and people/bob 2
+@0/3500ms batch insert people/ada 3 and people/cal 4
+@0/4000ms insert people/ada 5
+@0/4500ms delete-range people/c to people/d
+@0/5000ms scan people/a to people/z
+@0/6000ms finish`)
+  const answers = branch.actions
+    .slice(1, -1)
+    .map(({ answer }) => (answer?.isRefused ? 'no' : english(answer?.summary ?? '')))
+  expect(answers).toEqual(['done', 'no, done', 'no', 'done', 'ada = 1, bob = 2'])
+})

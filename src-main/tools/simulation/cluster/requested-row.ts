@@ -19,7 +19,7 @@ export interface RawRow {
   readonly value: Uint8Array | undefined
 }
 
-/** Follows the row of a run's last put, get or delete in the raw engine of each store. */
+/** Follows the row of a run's last request in the raw engine of each store. */
 export class RequestedRow {
   readonly #onChange: (storeId: NodeId, regionId: number) => void
   readonly #stores = new Map<NodeId, Pick<RawReader, 'iterate'> & Pick<StoreNode, 'meta'>>()

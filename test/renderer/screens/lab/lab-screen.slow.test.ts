@@ -238,6 +238,33 @@ describe('lab screen', () => {
     expect(lines()).toEqual(story.map((each) => each.text))
   })
 
+  it('shows the request that the heading names on the card of the client', async () => {
+    const batch = { event: 27, atMs: 17, text: 'batch delete people/bob and people/cal', answer: undefined }
+    view = { ...view, run: { ...view.run!, branches: [{ ...main, actions: [main.actions[0]!, batch] }] } }
+    const screen = await open()
+    useLabStore(api.pinia).goTo({ event: 27 })
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('You: change bob and another key together')
+    expect(screen.get('.stage .you').text()).toMatch(/change bob and another key together\s*waiting/)
+  })
+
+  it('shows no other row on the stores beside a wrong answer', async () => {
+    const withRows = replicas.map((each) => ({ ...each, row: { key: 'bob', value: 'v20' } }))
+    api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: withRows, messages: [] }))
+    const recording = api.answers.get('lab.recording')?.(undefined as never) as object
+    const scan = { client: 'client 1', kind: 'scan', key: 'a', askedAt: 26, endedAt: 28, outcome: 'done' }
+    const requests = [{ ...scan, mark: 'wrong', wrongRow: { key: 'ada', value: 'v11' } }]
+    api.answers.set('lab.recording', () => ({ ...recording, requests }))
+    const screen = await open()
+    const stageAt = async (event: number) => {
+      useLabStore(api.pinia).goTo({ event })
+      await flushPromises()
+      return screen.get('.stage').text()
+    }
+    expect(await stageAt(27)).toContain('bob = v20')
+    expect(await stageAt(28)).not.toContain('bob = v20')
+  })
+
   it('opens a finding at its wrong answer, which only the final check has noticed', async () => {
     const why = 'S2 answers 0 for people/ada.'
     const violation = { ...main.violation!, check: 'linearizability' as const, isWriteLost: false }
