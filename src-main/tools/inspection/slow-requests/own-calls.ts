@@ -12,6 +12,7 @@ import { SlowestList } from '#database/tracing/common/slowest-list'
 import type { ResponseInfo, TimeInfo } from '#proto/dingodb/common_pb'
 import { Errno, type Error as ErrorMessage } from '#proto/dingodb/error_pb'
 import type { Context } from '#proto/dingodb/store_pb'
+import { ReadPointService } from '#proto/sandbox/read_point_pb'
 import { phaseKinds, type PhaseKind, type SlowRequest, type Wait } from './common/slow-request'
 
 /** A request whose key has not been given its table's name yet. */
@@ -36,6 +37,8 @@ export class OwnCalls {
     this.#clock = client.clock
     client.onCall((call) => {
       if ((call.request as RegionRequest).context?.regionId === undefined) return
+      // DingoDB has no read points. This call only finds that out, so its failure means nothing.
+      if (call.method.name === ReadPointService.method.getReadPoint.name) return
       const sentMs = this.#clock.monotonicMs()
       call.response.then(
         (response) => this.#record(call, sentMs, response as StoreResponse, undefined),

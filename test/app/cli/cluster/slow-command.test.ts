@@ -2,11 +2,14 @@ import { create } from '@bufbuild/protobuf'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { SimulatedClock } from '#base/env/simulated'
 import { ClusterClient } from '#database/client/cluster-client'
+import { readVerifiedPage } from '#database/client/verified-page'
+import { isTransactionalKey } from '#database/model/keys/store-key'
 import { timestampAt } from '#database/model/keys/timestamp'
 import { TimeInfoSchema } from '#proto/dingodb/common_pb'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { TestCluster } from '#test/support/test-cluster'
-import { phasesOf } from '#tools/inspection/slow-requests/own-calls'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { OwnCalls, phasesOf } from '#tools/inspection/slow-requests/own-calls'
 import { connectAssistant } from '../mcp/mcp-session'
 import { CommandLine } from '../support'
 
@@ -86,7 +89,7 @@ describe('command slow, on a DingoDB', () => {
     const line = new CommandLine()
     line.environment['DINGO_SANDBOX_COORDINATORS'] = cluster.coordinators.map(({ address }) => address).join()
     line.connect = (options) => cluster.client(options)
-    return { cluster, run: (...args: readonly string[]) => clock.finish(line.run('slow', ...args)) }
+    return { cluster, clock, run: (...args: readonly string[]) => clock.finish(line.run('slow', ...args)) }
   }
 
   it('shows the phases of its own reads, and says that 4.0.0 does not report its garbage collection', async () => {
@@ -120,6 +123,19 @@ describe('command slow, on a DingoDB', () => {
       '  20002: no run has finished',
       '  20003: not reported by its version',
     ])
+  })
+
+  it('does not list its probe for read points, which DingoDB does not have', async () => {
+    const { cluster, clock } = await start()
+    const client = cluster.client()
+    const ownCalls = new OwnCalls(client)
+    const methods: string[] = []
+    client.onCall(({ method }) => methods.push(method.name))
+    const { maps } = await clock.finish(new ClusterReader({ kind: 'remote', client }, clock).mapsOrLast())
+    const { range } = maps.regions.find(({ entry }) => !isTransactionalKey(entry.range.start))!.entry
+    await clock.finish(readVerifiedPage(client, (snapshot) => snapshot.scanRaw(range, { limit: 1 }).next()))
+    expect(methods).toContain('GetReadPoint')
+    expect(ownCalls.list(maps.stores).map(({ method }) => method)).not.toContain('GetReadPoint')
   })
 
   it('divides a put by the times that DingoDB 4.0.0 has reported for one', () => {
