@@ -20,6 +20,7 @@ export const en = {
   onHost: 'This program',
   betweenPageAndHost: 'Connection between this page and the program',
   unreachable: {
+    message: 'The program does not answer.',
     what: 'The program does not answer',
     why: 'It has stopped, or the connection to it is interrupted.',
     nextInBrowser: 'Start it again and open the address that it prints.',

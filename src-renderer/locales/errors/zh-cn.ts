@@ -20,6 +20,7 @@ export const zhCN: Texts<typeof en> = {
   onHost: '本程序',
   betweenPageAndHost: '本页面与程序之间的连接',
   unreachable: {
+    message: '程序没有应答。',
     what: '程序没有应答',
     why: '程序已停止，或与它的连接中断。',
     nextInBrowser: '重新启动程序，并打开它显示的地址。',

@@ -13,6 +13,7 @@ import { CLUSTER_HEADER } from '#app/api/common/cluster-key'
 import { transformer } from '#app/api/common/transformer'
 import type { ApiRouter } from '#app/api/router'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { text } from '#renderer/locales/text'
 import { withInvalidation } from './invalidation'
 
 /** The tRPC client, with a method for each procedure of the program's router. */
@@ -82,5 +83,5 @@ export function toApiError(thrown: unknown): SerializedSandboxError {
     if (error !== undefined) return error
   }
   const reason = thrown instanceof Error ? thrown.message : String(thrown)
-  return { code: 'API_UNREACHABLE', message: 'The host does not answer.', details: { reason } }
+  return new SandboxError('API_UNREACHABLE', text('error.unreachable.message'), { details: { reason } }).serialize()
 }

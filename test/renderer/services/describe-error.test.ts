@@ -4,8 +4,10 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { ownNodeNames } from '#database/model/node-names'
 import type { Text } from '#locales/text'
 import { text } from '#renderer/locales/text'
+import { toApiError } from '#renderer/services/connection/api-client'
 import {
   describeError,
+  errorMessageOf,
   isExpectedProtocolError,
   type UntranslatedCode,
 } from '#renderer/services/messages/describe-error'
@@ -16,6 +18,11 @@ const t = createTranslator('en').global.t as unknown as Parameters<typeof descri
 const error = (code: ErrorCode, details = {}) => ({ code, message: 'The server’s sentence.', details })
 
 describe('error texts', () => {
+  it('says in one line, in the language of the page, that the program does not answer', () => {
+    const chinese = createTranslator('zh-CN').global.t as unknown as typeof t
+    expect(errorMessageOf(chinese, toApiError(new TypeError('Failed to fetch')))).toBe('程序没有应答。')
+  })
+
   it('says why and what to do in the language of the page', () => {
     const stores = text('regionErrors.stores', { count: 3 })
     const reason = text('clusterErrors.registered', { count: 2, stores })
