@@ -362,7 +362,6 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   if (grpcCode === 'UNIMPLEMENTED' && isCoordinatorCall) {
     return withMessage(`${address} is not a coordinator. Name the coordinators with --coordinators.`)
   }
-  if (code === 'RPC_UNAUTHENTICATED') return withHint(thrown, 'Pass the copy with --secret-file FILE.')
   return thrown
 }
 

@@ -21,7 +21,7 @@ export const en = {
   dropTables: 'Drop them first.',
 
   useSecret:
-    'A node of startCluster, or of another account or machine, keeps it only in the file "{file}" in its folder. Give that file with --secret-file, or in the settings of the connection. In a test, cluster.watch() needs none.',
+    'Each node has it in the file "{file}" in its folder; for startCluster, that is below cluster.directory. Join these files, and give the result with --secret-file FILE, or in the settings of the connection. In a test, cluster.watch() needs no secret.',
   startCoordinators: 'Check that most of them are running.',
   checkCoordinators: 'Check that the cluster is running and that these are its coordinators.',
   checkCluster: 'Check the cluster.',

@@ -23,7 +23,7 @@ export const zhCN: Texts<typeof en> = {
   dropTables: '请先删除这些表。',
 
   useSecret:
-    'startCluster 启动的节点，以及其他账户或机器上的节点，只把密钥保存在其文件夹的 "{file}" 文件中。请用 --secret-file 或在连接设置中指定该文件。在测试中，cluster.watch() 不需要密钥。',
+    '每个节点的密钥都在其文件夹的 "{file}" 文件中；startCluster 的节点文件夹位于 cluster.directory 下。请合并这些文件，再用 --secret-file FILE 或在连接设置中指定合并后的文件。在测试中，cluster.watch() 不需要密钥。',
   startCoordinators: '请确认其中过半数正在运行。',
   checkCoordinators: '请确认集群正在运行，并且这些地址是它的 Coordinator。',
   checkCluster: '请查看集群的状态。',
