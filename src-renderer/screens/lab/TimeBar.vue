@@ -146,8 +146,9 @@ const branchLines = computed(() =>
 /** The curve above the branch, which shows how likely the violation was from each event on. */
 const riskPath = computed(() => {
   const y = branchLines.value.find(({ branch }) => branch === shown)?.y ?? 0
-  const points = (shown.cause?.curve ?? []).map(({ event: at, share }) => `${xOf(at)} ${y - RISK_HEIGHT_PX * share}`)
-  return points.length === 0 ? '' : `M${xOf(firstEvent.value)} ${y}L${points.join('L')}V${y}Z`
+  const curve = shown.cause?.curve ?? []
+  const points = curve.map(({ event: at, share }) => `${xOf(at)} ${y - RISK_HEIGHT_PX * share}`)
+  return curve[0] === undefined ? '' : `M${xOf(curve[0].event)} ${y}L${points.join('L')}V${y}Z`
 })
 const height = computed(() => yOf(isFolded.value ? FOLDED_BRANCHES : branchRows.value.length) - rowHeight.value / 2)
 
