@@ -415,8 +415,27 @@ td :deep(.menu-button) {
     width: 148px;
   }
 
-  .nodes:not(.own) :is(.disk, .last-heard) {
+  :is(.disk, .last-heard) {
     width: 78px;
+  }
+
+  /* The address makes way for the state and the actions. Stores shows it, too. */
+  .own table {
+    min-width: 520px;
+  }
+
+  .own :is(th, td):nth-child(2) {
+    display: none;
+  }
+}
+
+@container (max-width: 620px) {
+  .nodes:not(.own) table {
+    min-width: 480px;
+  }
+
+  :is(th, td):nth-child(2) {
+    display: none;
   }
 }
 </style>
