@@ -130,6 +130,7 @@ export abstract class SingleReplicaEngine implements RegisteredEngine, EngineTra
       ...plainReader(reader),
       kvGet: (key, ts) => writer.onceDurable(reader.kvGet(key, ts)),
       kvBatchGet: (keys, ts) => writer.onceDurable(reader.kvBatchGet(keys, ts)),
+      versions: (range, options) => writer.onceDurable(reader.versions(range, options)),
       scan(options) {
         const scan = reader.scan(options)
         return { next: (...limits) => writer.onceDurable(scan.next(...limits)), close: () => scan.close() }
