@@ -230,7 +230,7 @@ export class LibraryTable implements Table {
     const client = this.#reader.client
     const { short } = this.#reader.nodeNames
     const regions = await readTableRegions(client, await this.#current()).catch(throwUnchanged)
-    const leaderOf = await confirmLeaders(client, regions)
+    const leaderOf = await confirmLeaders(client, regions).catch(throwUnchanged)
     const keys = client.tables.keys(this.#definition)
     const rangeOf = ({ entry }: MappedRegion) => {
       const { start, end } = entry.range
