@@ -5,7 +5,6 @@
 import { Emitter } from '#base/emitter'
 import { RealClock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { text } from '#locales/tools/lab-text'
 import { actionForms, actionRules, type Action } from '../simulation/cluster/actions'
 import { EVENTS_PER_YIELD, EVENTS_WITHOUT_CONSENT } from '../simulation/cluster/replay'
@@ -214,11 +213,6 @@ export class LabRun {
       candidate !== undefined && (candidate === branch || isRemoved(candidate.parent))
     this.#branches = this.#branches.filter((candidate) => !isRemoved(candidate))
     this.#changeEmitter.fire(this.view)
-  }
-
-  /** Queries the nodes at a position. @throws SandboxError INVALID_ARGUMENT, and the errors of the query */
-  inspect<T>(position: LabPosition, query: (channels: RpcChannels) => Promise<T>): Promise<T> {
-    return this.#queue.runInForeground(async () => (await this.#seek(position)).inspect(query))
   }
 
   /** Sends an encoded RPC to a node at a position. @throws SandboxError INVALID_ARGUMENT, and the errors of the call */

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises'
 import { afterEach, describe, expect, it } from 'vitest'
+import { LabChannels } from '#app/session/lab/lab-cluster'
 import { SeededRandom, RealClock } from '#base/env'
 import { ClusterClient } from '#database/client/cluster-client'
 import { program } from '#database/cluster/program'
-import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { acceptRealTime } from '#test/support/real-time'
 import { LabReplay } from '#tools/lab/lab-replay'
 import { LabRun } from '#tools/lab/lab-run'
@@ -53,23 +53,21 @@ function recorded(run: LabRun): Promise<LabRunView> {
 const eventOf = ({ branches }: LabRunView, name: string, action: string): number =>
   branches.find((branch) => branch.name === name)?.actions.find((each) => each.text === action)?.event ?? -1
 
-const clientOf = (channels: RpcChannels): ClusterClient =>
+const clientAt = (run: LabRun, branch: string, event: number): ClusterClient =>
   new ClusterClient({
     clock: new RealClock(),
     random: new SeededRandom(1),
-    channels,
+    channels: new LabChannels({ branch, event }, (request) => run.ask(request)),
     coordinators: ['127.0.0.1:22001'],
   })
 
 /** As a client reads it from the nodes at this position. */
-function readAda(run: LabRun, branch: string, event: number): Promise<string | undefined> {
-  return run.inspect({ branch, event }, async (channels) => {
-    const client = clientOf(channels)
-    const tables = await client.tables.list()
-    const keys = client.tables.keys(tables[0]!)
-    const value = await client.kv.get(keys.encode(new TextEncoder().encode('ada')))
-    return value && new TextDecoder().decode(value)
-  })
+async function readAda(run: LabRun, branch: string, event: number): Promise<string | undefined> {
+  const client = clientAt(run, branch, event)
+  const tables = await client.tables.list()
+  const keys = client.tables.keys(tables[0]!)
+  const value = await client.kv.get(keys.encode(new TextEncoder().encode('ada')))
+  return value && new TextDecoder().decode(value)
 }
 
 describe('LabRun', () => {
@@ -103,11 +101,8 @@ describe('LabRun', () => {
   it('knows the new leader before the coordinators do', async () => {
     const run = await openRun(await readExample('1-power-cut'))
     const event = run.view.branches[0]?.lastEvent ?? 0
-    const leaders = await run.inspect({ branch: 'main', event }, async (channels) => {
-      const map = await clientOf(channels).inspection.regionMap()
-      return map?.regions.map(({ leaderStoreId }) => leaderStoreId)
-    })
-    expect(leaders).toEqual([20_002n])
+    const map = await clientAt(run, 'main', event).inspection.regionMap()
+    expect(map?.regions.map(({ leaderStoreId }) => leaderStoreId)).toEqual([20_002n])
   })
 
   it('begins a branch with an action in the past, and keeps the later ones at their times', async () => {

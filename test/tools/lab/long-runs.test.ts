@@ -17,7 +17,9 @@ it('pauses in the middle of a long branch, serves the user meanwhile, and contin
   const { pausedAfter, branches } = await paused()
   expect([pausedAfter, ...branches.map(({ state }) => state)]).toEqual([3_000, 'done', 'running'])
   const position = { branch: 'main', event: branches[0]?.lastEvent ?? 0 }
-  expect(await run.inspect(position, () => Promise.resolve('rows'))).toBe('rows')
+  const path = '/dingodb.pb.coordinator.CoordinatorService/GetStoreMap'
+  const request = { position, address: '127.0.0.1:22001', path, request: new Uint8Array(), timeoutMs: undefined }
+  expect(await run.ask(request)).toBeInstanceOf(Uint8Array)
   run.act(position, ['reconnect'])
   expect(await until((view) => view.branches[2]?.state === 'done')).toMatchObject({ pausedAfter: 3_000 })
   run.resume()

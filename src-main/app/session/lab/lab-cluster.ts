@@ -35,7 +35,8 @@ export function clusterAtPosition({ clock, random, position, recording, callNode
   return pastCluster({ kind: 'lab', client, savedAtMs }, { connectionId, name: 'Lab', lab: position })
 }
 
-class LabChannels implements RpcChannels {
+/** The channels to the simulated nodes, as they are at one position. */
+export class LabChannels implements RpcChannels {
   readonly #position: LabPosition
   readonly #callNode: LabClusterOptions['callNode']
 
