@@ -125,7 +125,8 @@ export function summaryOf({ source, requests, unreadStores }: SlowReport, onlyFa
     return `DingoDB keeps no list of slow requests, so this command has tried to read one key from each store. ${calls}`
   }
   if (requests.length > 0) return `The slowest ${kind} that the stores have kept:`
-  return `The stores${unreadStores.length > 0 ? ' that have answered' : ''} have kept no ${kind} of this period.`
+  if (unreadStores.length === 0) return `The stores have kept no ${kind} of this period.`
+  return `No ${kind} of this period were found, but ${pluralize(unreadStores.length, 'store')} could not be read.`
 }
 
 const durationText = (ms: number): string =>

@@ -64,7 +64,7 @@ describe('command slow, on a cluster of this program', () => {
     const { status, stdout, stderr } = await run('slow --failed')
     expect([status, stdout]).toEqual([
       1,
-      'The stores that have answered have kept no failed requests of this period.\n',
+      'No failed requests of this period were found, but 1 store could not be read.\n',
     ])
     expect(stderr).toMatch(/^The requests of S2 are missing: /)
   })
