@@ -95,6 +95,7 @@ export const en = {
     isolated: 'Cutting {node} off',
     'links-slowed': 'Slowing down the network',
     'disk-slowed': 'Slowing down the disk of {node}',
+    several: 'A combination of {count} faults',
   },
   cost: {
     stopped: '{cause} stopped writes for {time}',

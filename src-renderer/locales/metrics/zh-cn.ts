@@ -90,6 +90,7 @@ export const zhCN: Texts<typeof en> = {
     isolated: '隔离 {node} 后',
     'links-slowed': '网络变慢后',
     'disk-slowed': '减慢 {node} 的磁盘后',
+    several: '{count} 个故障同时发生后',
   },
   cost: {
     stopped: '{cause}，写入中断了 {time}',

@@ -35,6 +35,8 @@ export interface Phase extends Period, PeriodMetrics {
 /** The effects of a fault on the cluster's clients. */
 export interface FaultCost {
   readonly event: TimelineEvent
+  /** The number of faults, with this one, that began since the phase `before` and were in effect together. They share its slowdown. */
+  readonly faultCount: number
   /** The period in which regions had no leader, and accepted no writes. */
   readonly leaderless: (Period & { readonly regionCount: number; readonly isOver: boolean }) | undefined
   /** The phases in order, without those that have not begun. */
@@ -129,8 +131,12 @@ export function costOfLastFault(
     { id: 'disturbed', fromMs: settledMs, toMs: repair?.atMs ?? toMs },
     { id: 'repaired', fromMs: Math.max(settledMs, repair?.atMs ?? toMs), toMs },
   ]
+  const overlapping = faults.filter(
+    (each) => each.atMs >= event.atMs - BASELINE_MS && (repairOf(each, pastEvents)?.atMs ?? Infinity) >= event.atMs,
+  )
   return {
     event,
+    faultCount: overlapping.length,
     leaderless,
     phases: periods
       .filter((period) => period.toMs > period.fromMs)

@@ -75,15 +75,16 @@ export function useCostMessages() {
       if (hasStopped) return t(isOver ? 'metrics.cost.stopped' : 'metrics.cost.stoppedStill', parameters)
       return t(isOver ? 'metrics.cost.stoppedSome' : 'metrics.cost.stoppedSomeStill', parameters)
     }
+    const sharedCause = cost.faultCount > 1 ? t('metrics.cause.several', { count: cost.faultCount }) : cause
     const writesDuring = phaseOf('disturbed')?.writesPerSecond
     const before = phaseOf('before')?.lastingMs ?? 0
     const latencyAfterMs = phaseOf('disturbed')?.lastingMs ?? 0
     if (before > 0 && latencyAfterMs > before * MIN_SLOWDOWN_FACTOR && latencyAfterMs > before + MIN_SLOWDOWN_MS) {
       const [from, to] = [before, latencyAfterMs].map((ms) => formatDurationMs(ms, locale.value))
-      return t('metrics.cost.slower', { cause, from, to })
+      return t('metrics.cost.slower', { cause: sharedCause, from, to })
     }
     if (writesDuring !== undefined && writesBefore >= 1 && writesDuring < writesBefore * MIN_WRITES_SHARE)
-      return t('metrics.cost.fewer', { cause, from: rateText(writesBefore), to: rateText(writesDuring) })
+      return t('metrics.cost.fewer', { cause: sharedCause, from: rateText(writesBefore), to: rateText(writesDuring) })
     // Only writes that succeeded during the fault show that it did not stop them.
     if (!writesDuring) return t('metrics.cost.unknown', { cause })
     // Only the tiles name the regions without Raft, and the overview of a large cluster leaves some out.

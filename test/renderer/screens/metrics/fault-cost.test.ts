@@ -43,6 +43,14 @@ it('does not lower the latency of a period when writes get so slow that most sam
 })
 
 describe('the cost of a disturbance', () => {
+  it.each([
+    ['just before it', 2, history(['links-slowed', 24], ['disk-slowed', 25])],
+    ['before its baseline', 1, history(['links-slowed', 2], ['disk-slowed', 25])],
+    ['and ended before it', 1, history(['links-slowed', 20], ['links-repaired', 22], ['disk-slowed', 25])],
+  ])('with a fault that began %s belongs to %i faults', (_when, faultCount, events) => {
+    expect(costOfLastFault(samples(0, 0), events, minute)).toMatchObject({ faultCount })
+  })
+
   it('compares writes before a store was killed, without a leader, with fewer stores, and after its return', () => {
     const events = history(
       ['led', -100, [7]],
