@@ -157,7 +157,10 @@ export const zhCN: Texts<typeof en> = {
     repeatChange: '该行保持原值。请查看后再修改一次。',
     stray: '没有对应行的输入',
     strayWhy:
-      '光标所在的行当时不在列表中，因此没有修改任何数据。请选择一个单元格或按 Esc 后继续。你可以复制这些文本，再粘贴到那里。',
+      '这些按键对应的行当时不在列表中，因此没有修改任何数据。请选择一个单元格或按 Esc 后继续。你可以复制这些文本，再粘贴到那里。',
+    waiting: '正在等待尚未读取的行。',
+    stopWaiting: '按 Esc 取消。',
+    notSelectedYet: '你选择的行还不在列表中，因此没有复制任何内容。',
     readMore: '读取更多行',
     unsaved: '未能保存的修改',
     row: '行 {key}',

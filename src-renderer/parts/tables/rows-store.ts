@@ -2,7 +2,7 @@ import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { Budget, MEBIBYTE } from '#base/budget'
 import { compareBytes, keyAfter, largerKey, noBytes } from '#base/bytes/bytes'
-import { rangeContains, rangesOverlap, type KeyBounds } from '#database/model/key-range'
+import { rangeContains, rangesOverlap, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useCustomQuery } from '#renderer/services/connection/queries'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -132,6 +132,21 @@ export const useRowsStore = defineStore('rows', () => {
         .filter((gap) => gap.at >= startIndex && rangesOverlap(gap, { start: from }))
         .map((gap) => ({ ...gap, start: largerKey(gap.start, from) }))
       await readPieces(regionList, pieces, maxRows, signal)
+      return regionList
+    }
+    return list.load()
+  }
+
+  /** Reads the last rows of a gap in the region with this index. */
+  function readLast(at: number, gap: KeyRange): Promise<void> {
+    scan = async (signal) => {
+      const regionList = [...regions.value]
+      try {
+        const start = await client.keyspace.lastRows.query({ range: gap, count: ROWS_PER_PAGE })
+        await readPieces(regionList, [{ at, start, end: gap.end }], MAX_ROWS_PER_REQUEST, signal)
+      } catch (thrown) {
+        regionList[at] = { ...(regionList[at] as RegionRows), error: toApiError(thrown) }
+      }
       return regionList
     }
     return list.load()
@@ -281,6 +296,7 @@ export const useRowsStore = defineStore('rows', () => {
     open,
     openFiltered,
     readMore,
+    readLast,
     canRead,
     find,
     addTables,

@@ -140,6 +140,14 @@ const regionOfKey = computed(() => {
   const selectedKey = key.value
   return selectedKey && keyLineStore.segments.find((segment) => rangeContains(boundsOf(segment), selectedKey))?.regionId
 })
+/** Whether the row of the address may still arrive in the list. */
+const isRowAwaited = computed(() => {
+  const selectedKey = key.value
+  if (selectedKey === undefined || !showsRows.value || selection.rows.value.length > 0) return false
+  return (
+    list.isAwaited.value || rowsStore.regions.some(({ gaps }) => gaps.some((gap) => rangeContains(gap, selectedKey)))
+  )
+})
 const { canBeLocked, views, view } = useDataViews(dataRoute, regions, hasVectors, hasDocuments)
 
 const showsRows = computed(() => listedTable.value !== undefined && view.value === 'rows' && !isGone.value)
@@ -276,6 +284,8 @@ provideDataCommands({
   canWrite,
   whyReadOnly,
   lacksDefinition,
+  isRowAwaited,
+  keepKeys: () => rowsView.value?.keepKeys(),
   selection,
   canUndo: changes.canUndo,
   add,
@@ -369,6 +379,7 @@ provideDataCommands({
           v-else
           ref="rowsView"
           :regions
+          :table-id
           :node
           :table="rowTable"
           :list

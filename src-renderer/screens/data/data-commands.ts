@@ -2,6 +2,7 @@ import type { Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isSqlKey } from '#renderer/parts/tables/key-ranges'
 import { provideCommands } from '#renderer/services/commands/command-registry'
+import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import type { RowSelection } from './rows/use-row-selection'
@@ -12,6 +13,9 @@ interface DataActions {
   /** The reason why the open table cannot be changed, if there is one. */
   readonly whyReadOnly: Readonly<Ref<string | undefined>>
   readonly lacksDefinition: Readonly<Ref<boolean>>
+  readonly isRowAwaited: Readonly<Ref<boolean>>
+  /** Keeps the next keys as an unsaved change. Without the form that they are meant for, letters would run commands. */
+  readonly keepKeys: () => void
   readonly selection: RowSelection
   readonly canUndo: Readonly<Ref<boolean>>
   readonly add: () => Promise<void>
@@ -37,6 +41,10 @@ export function provideDataCommands(actions: DataActions): void {
     return selection.rows.value.some(({ key }) => isSqlKey(key)) ? t('data.managedBySql') : undefined
   }
   const refusalOfRows = () => refusalOfTable() ?? refusalOfSelection()
+  function refuseAddition(): void {
+    notice.value = { kind: 'reason', title: t('data.addRow'), text: t('data.noDefinitionYet') }
+    actions.keepKeys()
+  }
   provideCommands(
     [
       {
@@ -44,16 +52,19 @@ export function provideDataCommands(actions: DataActions): void {
         title: () => t('data.addRow'),
         group: 'edit',
         keys: ['Mod+I', 'N'],
-        unavailable: () => refusalOfTable() ?? (actions.lacksDefinition.value ? t('data.noDefinitionYet') : undefined),
-        run: actions.add,
+        unavailable: refusalOfTable,
+        run: () => (actions.lacksDefinition.value ? refuseAddition() : actions.add()),
       },
       {
         id: 'data.edit',
         title: () => t('data.edit'),
         group: 'edit',
         keys: ['Mod+E', 'E'],
-        unavailable: () => refusalOfRows() ?? (selectedCount() > 1 ? t('data.selectOne') : undefined),
-        run: actions.edit,
+        unavailable() {
+          if (actions.isRowAwaited.value) return refusalOfTable()
+          return refusalOfRows() ?? (selectedCount() > 1 ? t('data.selectOne') : undefined)
+        },
+        run: () => (actions.isRowAwaited.value ? actions.keepKeys() : actions.edit()),
       },
       {
         id: 'data.delete',

@@ -9,6 +9,7 @@ import { countRegionRows } from '#tools/inspection/keys/count-rows'
 import { buildKeyLine } from '#tools/inspection/keys/key-line'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
 import { possibleKeysOf, resolveKeyInput } from '#tools/inspection/keys/keyspace'
+import { findLastRows } from '#tools/inspection/keys/last-keys'
 import { readPairs } from '#tools/inspection/keys/pair-page'
 import { rowTextOf } from '#tools/inspection/keys/row-text'
 import { rowTable } from '#tools/inspection/keys/row-view'
@@ -145,6 +146,12 @@ export const keyspaceRouter = router({
   page: clusterProcedure
     .input(pageRequest)
     .query(async ({ ctx: { cluster }, input }) => readPairs(cluster.writer, await cluster.catalogue(), input)),
+  /** Returns the key at which the last `count` rows of a range begin. */
+  lastRows: clusterProcedure
+    .input(z.strictObject({ range, count: z.int().min(1).max(1000) }))
+    .query(async ({ ctx: { cluster }, input }) =>
+      findLastRows(cluster.writer, await cluster.catalogue(), input.range, input.count),
+    ),
   /** Checks a filter, and returns the stored ranges in which rows can match. */
   filterRanges: clusterProcedure
     .input(z.strictObject({ tableId: id, where }))

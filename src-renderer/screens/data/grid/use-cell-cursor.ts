@@ -7,19 +7,43 @@ import type { ListLine } from '../rows/row-lines'
 export interface CursorGap {
   readonly start: string
   readonly end: string | undefined
+  /** Whether the cursor may pass the keys, because they cannot be read and nothing can be typed. A selection may not. */
+  readonly isPassable?: boolean
 }
 
-/** A move by a number of rows. A negative number moves up. */
-interface Move {
-  readonly fromId: string
+/** A gap at which the cursor waits, and the rows of it that the cursor needs. */
+export interface AwaitedGap extends CursorGap {
+  readonly needs: 'first' | 'last' | 'all'
+}
+
+/** A move by a number of rows. A negative number moves up, and an infinite one reaches the first or the last row. */
+interface Step {
   readonly rows: number
   readonly isExtending: boolean
 }
 
+/** The user's steps since the cursor was last at a known row. */
+interface Move {
+  /** The key at which the steps begin, or undefined without a cursor. */
+  readonly fromId: string | undefined
+  /** The key at which the selection began then. */
+  readonly anchorId: string | undefined
+  readonly steps: readonly Step[]
+  /** Whether all rows are selected after the steps. */
+  readonly selectsAll?: boolean
+}
+
+/** Ids that sort before and after every key in hex. */
+const BEFORE_ALL = ''
+const AFTER_ALL = '~'
+const WHOLE_LIST: AwaitedGap = { start: BEFORE_ALL, end: undefined, needs: 'first' }
+
 interface CursorOptions {
   readonly lines: () => readonly ListLine[]
-  /** Returns the unread keys that the cursor does not pass, in order. */
+  /** Returns the unread keys, in order. */
   readonly gaps: () => readonly CursorGap[]
+  /** Whether the list that the user has asked for is still missing. `lines` may be those of an earlier search. */
+  readonly isListAwaited: () => boolean
   readonly marked: () => MarkedRows
   /** Returns the place of the last column that can be selected. */
   readonly lastPlace: () => number
@@ -38,7 +62,7 @@ interface CursorOptions {
  * Selects cells with keys and the pointer. The selection consists of a range of columns in each of the marked rows.
  *
  * The cursor is a key and a column, so it stays in place when the list changes, even if its row leaves the list. A move
- * never skips unread rows: it waits at their edge, and ends when they have arrived.
+ * never skips unread rows, and a selection never lacks any: both wait, and end when the rows have arrived.
  */
 export function useCellCursor(options: CursorOptions) {
   const { lines, marked, lastPlace, pageSize, select, onOpen, onDoubleClick } = options
@@ -71,11 +95,17 @@ export function useCellCursor(options: CursorOptions) {
   )
 
   /** The move that has met a gap, and the row at which the cursor waits. */
-  const waitingMove = shallowRef<Move & { readonly gap: CursorGap; readonly reachedId: string }>()
+  const waitingMove = shallowRef<Move & { readonly gap: AwaitedGap; readonly reachedId: string | undefined }>()
   /** Whether the row that the user means is not in the list. */
   const lacksRow = computed(
-    () => waitingMove.value !== undefined || (rows.activeId.value !== undefined && activeIndex.value < 0),
+    () =>
+      waitingMove.value !== undefined ||
+      (rows.activeId.value !== undefined && (activeIndex.value < 0 || options.isListAwaited())),
   )
+
+  /** The changes of the selected columns that wait for the list, because the columns come with it. */
+  const columnChanges: Array<() => void> = []
+  const changeColumns = (change: () => void) => void (options.isListAwaited() ? columnChanges.push(change) : change())
 
   function moveToColumn(place: number, isExtending = false): void {
     if (isExtending && place === activePlace.value && hasWholeRows.value) return
@@ -84,30 +114,35 @@ export function useCellCursor(options: CursorOptions) {
     hasWholeRows.value = Math.abs(activePlace.value - anchorPlace.value) === Math.max(1, lastPlace())
   }
 
-  function moveTo(index: number, place: number, isExtending = false): void {
+  function moveTo(index: number, place: number): void {
     const line = lines()[index]
     if (line?.kind !== 'row') return
-    waitingMove.value = undefined
-    moveToColumn(place, isExtending)
-    if (!isExtending) select(new Set([line.id]))
-    else if (index !== activeIndex.value) rows.extendTo(index)
+    stopWaiting()
+    moveToColumn(place)
+    select(new Set([line.id]))
   }
 
-  const selectAllColumns = () => void (hasWholeRows.value = true)
+  const selectAllColumns = () => changeColumns(() => (hasWholeRows.value = true))
 
   function selectAll(): void {
     selectAllColumns()
-    rows.markAll()
+    carryOut({ ...currentMove(), selectsAll: true })
   }
 
-  /** Returns the index of the last line that a move reaches, or -1, and the gap that stops it. */
-  function follow({ fromId, rows: count }: Move): { readonly index: number; readonly gap?: CursorGap } {
+  /** Returns the index of the last line that `count` rows from a key reach, or -1, and the gap that stops the move. */
+  function follow(fromId: string | undefined, count: number): { readonly index: number; readonly gap?: AwaitedGap } {
+    if (options.isListAwaited()) return { index: -1, gap: WHOLE_LIST }
+    if (count === Infinity) return follow(AFTER_ALL, -1)
+    if (count === -Infinity) return follow(BEFORE_ALL, 1)
+    // Without a cursor, the first Down or Up selects the first row.
+    if (fromId === undefined) return follow(BEFORE_ALL, Math.max(1, count))
     const all = lines()
     const direction = Math.sign(count)
+    const gaps = options.gaps().filter(({ isPassable }) => !isPassable)
     const gap =
       direction > 0
-        ? options.gaps().find(({ end }) => end === undefined || end > fromId)
-        : options.gaps().findLast(({ start }) => start < fromId)
+        ? gaps.find(({ end }) => end === undefined || end > fromId)
+        : gaps.findLast(({ start }) => start < fromId)
     const isBeyond = (id: string, bound: string) => (direction > 0 ? id > bound : id < bound)
     let index = -1
     let remaining = Math.abs(count)
@@ -118,7 +153,7 @@ export function useCellCursor(options: CursorOptions) {
       index = at
       remaining -= 1
     }
-    if (remaining > 0 && gap !== undefined) return { index, gap }
+    if (remaining > 0 && gap !== undefined) return { index, gap: { ...gap, needs: direction > 0 ? 'first' : 'last' } }
     // At the end of the list, a cursor whose row is gone takes the nearest one.
     const indexOfStart = all.findIndex(({ id }) => id === fromId)
     return { index: index >= 0 ? index : indexOfStart >= 0 || count === 0 ? indexOfStart : edgeRow(direction) }
@@ -127,37 +162,76 @@ export function useCellCursor(options: CursorOptions) {
   const edgeRow = (direction: number) =>
     lines()[direction > 0 ? 'findLastIndex' : 'findIndex'](({ kind }) => kind === 'row')
 
+  function gapBetween(...ids: readonly [string, string]): AwaitedGap | undefined {
+    if (options.isListAwaited()) return WHOLE_LIST
+    const [low = '', high = ''] = ids.toSorted()
+    const gap = options.gaps().find(({ start, end }) => start < high && (end === undefined || end > low))
+    return gap && { ...gap, needs: 'all' }
+  }
+
+  /** Takes the steps of a move until one meets a gap. */
+  function walk({ fromId, anchorId: firstAnchorId, steps }: Move) {
+    let [id, anchorId] = [fromId, firstAnchorId]
+    let index = -1
+    for (const { rows: count, isExtending } of steps) {
+      const reached = follow(id, count)
+      if (reached.index >= 0) index = reached.index
+      id = lines()[index]?.id ?? id
+      anchorId = isExtending ? (anchorId ?? id) : id
+      if (reached.gap !== undefined) return { index, anchorId, gap: reached.gap }
+    }
+    return { index, anchorId, gap: undefined }
+  }
+
+  /** Makes as much of a move as the listed rows allow. Returns the index of its last line, or -1 if it has to wait. */
   function carryOut(move: Move): number {
-    const { index, gap } = follow(move)
-    const reachedId = lines()[index]?.id ?? move.fromId
-    const isStillWaiting = gap !== undefined && reachedId === waitingMove.value?.reachedId
-    if (!isStillWaiting) {
-      moveTo(index, activePlace.value, move.isExtending)
-      options.onMove(index)
+    const { index, anchorId, gap: gapOnWay } = walk(move)
+    const id = lines()[index]?.id
+    const isRange = id !== undefined && anchorId !== undefined && anchorId !== id
+    const gapInside = move.selectsAll
+      ? gapBetween(BEFORE_ALL, AFTER_ALL)
+      : isRange
+        ? gapBetween(anchorId, id)
+        : undefined
+    const gap = gapOnWay ?? gapInside
+    const reachedId = (gapInside === undefined ? id : undefined) ?? rows.activeId.value
+    const isStillWaiting =
+      gap !== undefined && waitingMove.value !== undefined && reachedId === waitingMove.value.reachedId
+    if (gapInside === undefined && !isStillWaiting) {
+      const anchorIndex = lines().findIndex((line) => line.id === anchorId)
+      if (move.selectsAll) rows.markAll()
+      else if (id !== undefined && move.steps.at(-1)?.isExtending !== true) select(new Set([id]))
+      else if (id !== undefined && (index !== activeIndex.value || anchorId !== rows.anchorId.value))
+        rows.extendTo(index, anchorIndex)
+      if (!move.selectsAll) options.onMove(index)
     }
     waitingMove.value = gap && { ...move, gap, reachedId }
     return gap === undefined ? index : -1
   }
-  watch(lines, () => waitingMove.value && carryOut(waitingMove.value))
-  watch(rows.activeId, (id) => id !== waitingMove.value?.reachedId && stopWaiting())
-  const stopWaiting = () => void (waitingMove.value = undefined)
+  watch([lines, options.isListAwaited], () => {
+    if (!options.isListAwaited()) for (const change of columnChanges.splice(0)) change()
+    if (waitingMove.value !== undefined) carryOut(waitingMove.value)
+  })
+  watch(rows.activeId, (id) => waitingMove.value && id !== waitingMove.value.reachedId && stopWaiting())
+
+  function stopWaiting(): void {
+    waitingMove.value = undefined
+    columnChanges.length = 0
+  }
+
+  const currentMove = (): Move =>
+    waitingMove.value ?? { fromId: lastId.value, anchorId: rows.anchorId.value, steps: [] }
 
   /**
-   * Moves to a column, and by a number of rows. An infinite number reaches the first or the last listed row.
+   * Moves by a number of rows and of columns. An infinite number reaches the first or the last one.
    * @returns the index of the row's line, or -1 if it is not listed yet
    */
-  function moveBy(count: number, place: number, isExtending = false): number {
-    moveToColumn(place, isExtending)
-    if (Number.isFinite(count) && lastId.value !== undefined) {
-      const { fromId = lastId.value, rows: earlierCount = 0 } = waitingMove.value ?? {}
-      return carryOut({ fromId, rows: earlierCount + count, isExtending })
-    }
-    // Without a cursor, the first Down or Up selects the first row.
-    const isFromTop = Number.isFinite(count) && count > 0
-    const index = isFromTop ? follow({ fromId: '', rows: count, isExtending }).index : edgeRow(count)
-    moveTo(index, place, isExtending)
-    options.onMove(index)
-    return index
+  function moveBy(count: number, columns = 0, isExtending = false): number {
+    changeColumns(() => moveToColumn(activePlace.value + columns, isExtending))
+    const { fromId, anchorId, steps } = currentMove()
+    const step = { rows: count, isExtending }
+    // A jump to the first or the last row need not wait for the steps before it.
+    return carryOut({ fromId, anchorId, steps: Number.isFinite(count) || isExtending ? [...steps, step] : [step] })
   }
 
   /** Moves as a navigation key asks, and returns whether it is one. */
@@ -168,7 +242,7 @@ export function useCellCursor(options: CursorOptions) {
     const down = { ArrowDown: step, ArrowUp: -step, PageDown: page, PageUp: -page, End: toCorner, Home: -toCorner }[key]
     const right = { ArrowRight: step, ArrowLeft: -step, End: Infinity, Home: -Infinity }[key]
     if (down === undefined && right === undefined) return false
-    moveBy(down ?? 0, activePlace.value + (right ?? 0), shiftKey)
+    moveBy(down ?? 0, right, shiftKey)
     return true
   }
 
@@ -205,7 +279,10 @@ export function useCellCursor(options: CursorOptions) {
   function onClick(index: number, event: MouseEvent): void {
     const line = lines()[index]
     if (line?.kind !== 'row' || pressed?.isDragged === true) return
-    if (event.shiftKey || isPlain(event)) moveTo(index, placeOf(event), event.shiftKey)
+    if (event.shiftKey) {
+      moveToColumn(placeOf(event), true)
+      carryOut({ fromId: line.id, anchorId: rows.anchorId.value, steps: [{ rows: 0, isExtending: true }] })
+    } else if (isPlain(event)) moveTo(index, placeOf(event))
     else rows.toggle(line.id)
     if (isPlain(event)) onOpen()
   }

@@ -35,24 +35,27 @@ import { useListGaps, useReadAhead } from './use-read-ahead'
 import type { RowSelection } from './use-row-selection'
 
 /** The grid of rows, grouped by region. It draws only the cells in view, and scrolling loads more rows. */
-const { regions, table, tableId, tableName, selection, edit, fill, canWrite, isFiltered, wholeKeys } = defineProps<{
-  regions: TableRegions
-  /** The table whose columns are shown, or undefined to show keys and values. */
-  table?: RowTable | undefined
-  /** Undefined for the list of all keys. */
-  tableId: number | undefined
-  /** The name under which the widths of the columns are kept. */
-  tableName: string
-  selection: RowSelection
-  edit: CellEdit
-  fill: CellFill
-  canWrite: boolean
-  isFiltered: boolean
-  /** The columns whose headings offer a filter. */
-  filterColumns: readonly string[]
-  /** Whether keys are shown in full, with their table. */
-  wholeKeys: boolean
-}>()
+const { regions, table, tableId, tableName, selection, edit, fill, canWrite, isFiltered, isAwaited, wholeKeys } =
+  defineProps<{
+    regions: TableRegions
+    /** The table whose columns are shown, or undefined to show keys and values. */
+    table?: RowTable | undefined
+    /** Undefined for the list of all keys. */
+    tableId: number | undefined
+    /** The name under which the widths of the columns are kept. */
+    tableName: string
+    selection: RowSelection
+    edit: CellEdit
+    fill: CellFill
+    canWrite: boolean
+    isFiltered: boolean
+    /** Whether the rows that the user has asked for are still missing. The grid takes keys all the same. */
+    isAwaited: boolean
+    /** The columns whose headings offer a filter. */
+    filterColumns: readonly string[]
+    /** Whether keys are shown in full, with their table. */
+    wholeKeys: boolean
+  }>()
 const emit = defineEmits<{ select: [rows: MarkedRows]; open: []; filter: [column: string] }>()
 
 const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
@@ -103,6 +106,7 @@ const lastPlace = () => columns.value.findLastIndex(({ source }) => source !== '
 const { highlightedRows, activeIndex, activePlace, selectedPlaces, pointer, ...cursor } = useCellCursor({
   lines: () => lines.value,
   gaps: () => gaps.value,
+  isListAwaited: () => isAwaited,
   marked: () => marked.value,
   lastPlace,
   pageSize,
@@ -123,6 +127,14 @@ const { drawnColumns, scrollLeftPx, totalWidthPx, revealActiveColumn } = useColu
 watch(widthPx, (now, before) => now < before && marked.value.size === 1 && revealActiveColumn(), { flush: 'post' })
 
 const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionMessages(() => regions)
+/** Says why the cursor waits, because the gap's own line may be far out of view. */
+const waitText = computed(() => {
+  const { start } = cursor.waitingMove.value?.gap ?? {}
+  if (start === undefined) return undefined
+  const region = rowsStore.regions[gaps.value.find((gap) => gap.start === start)?.place ?? -1]
+  if (region?.error) return whyNotRead(region, errorMessageOf(t, region.error))
+  return region && !rowsStore.canRead(region.regionId) ? restText(region) : t('data.grid.waiting')
+})
 
 /** Whether the rows of a line's gap would push the cursor out of view. They are read only on request. */
 const isAboveCursor = (index: number) => isActiveRowDrawn.value && index < activeIndex.value
@@ -244,11 +256,11 @@ async function saveCell(step: number, arrow?: KeyboardEvent): Promise<void> {
   if (!edit.save()) return
   focus()
   if (arrow !== undefined) return void cursor.moveByKey(arrow)
-  if (step === 0) return void cursor.moveBy(1, activePlace.value)
+  if (step === 0) return void cursor.moveBy(1)
   const firstPlace = columns.value.findIndex(({ isKey }) => !isKey)
   if (place >= firstPlace && place <= lastPlace()) return editCell(activeIndex.value, place)
   const index = activeIndex.value
-  const nextIndex = cursor.moveBy(step, activePlace.value)
+  const nextIndex = cursor.moveBy(step)
   if (nextIndex === index) return
   cursor.moveToColumn(step > 0 ? firstPlace : lastPlace())
   await editCell(nextIndex, activePlace.value)
@@ -285,7 +297,10 @@ provideCommands([
       return t('data.grid.copy', { count }, count)
     },
     group: 'edit',
-    unavailable: () => (selection.rows.value.length === 0 ? t('data.selectFirst') : undefined),
+    unavailable() {
+      if (cursor.waitingMove.value || stray.isActive.value) return t('data.grid.notSelectedYet')
+      return selection.rows.value.length === 0 ? t('data.selectFirst') : undefined
+    },
     run: async () => void (await copyCells(selection.rows.value, selectedColumns())),
   },
 ])
@@ -372,12 +387,15 @@ const typeText = (typed: string) =>
 /** Takes a key that would act on the wrong row, and returns whether it has. Moves count as long as nothing is typed. */
 function takeStrayKey(event: KeyboardEvent): boolean {
   const { key } = event
+  if (key === 'Escape' && (stray.isActive.value || cursor.waitingMove.value || isAtBlockedAddition())) {
+    endStraying()
+    return true
+  }
   if (!isAstray() || !canWrite) return false
   const isShortcut = event.ctrlKey || event.metaKey
   const changesRow = isShortcut ? /^[ex]$/.test(key) : /^(?:Enter|F2|Delete|Backspace)$/.test(key)
   const isMove = /^(?:Arrow|Page|Home|End|Tab)/.test(key)
-  if (key === 'Escape' && (stray.isActive.value || cursor.waitingMove.value || isAtBlockedAddition())) endStraying()
-  else if (isCharacter(event)) stray.add(key)
+  if (isCharacter(event)) stray.add(key)
   else if (changesRow || (stray.isActive.value && (isMove || (isShortcut && key === 'z')))) stray.addKey(key)
   else return false
   return true
@@ -414,6 +432,11 @@ function preventTouchMenu(event: PointerEvent): void {
 
 defineExpose({
   focus,
+  /** Keeps the next keys as an unsaved change, because the form for which they are meant cannot open yet. */
+  keepKeys(): void {
+    focus()
+    stray.add('')
+  },
   noteAddition: (keyHex: string) => void (addedId = keyHex),
   activeColumn: () => columns.value[activePlace.value],
   async scrollToRegion(regionId: number): Promise<void> {
@@ -444,7 +467,9 @@ defineExpose({
       @mousedown="endStraying"
       @keydown.self="onKey"
     >
+      <slot />
       <ColumnHeadings
+        v-if="rowsStore.regions.length > 0"
         :columns="drawnColumns"
         :style="{ height: `${headingsPx}px`, minWidth: `${totalWidthPx}px` }"
         :filter-columns
@@ -513,6 +538,9 @@ defineExpose({
         </div>
       </div>
     </div>
+    <p v-if="waitText" class="wait small" role="status">
+      {{ t('sentences', { first: waitText, second: t('data.grid.stopWaiting') }) }}
+    </p>
     <KeyCatcher
       ref="catcher"
       :style="catcherStyle"
@@ -559,6 +587,27 @@ defineExpose({
 
 .row-list.waiting:is(:focus, :has(+ :focus)) :deep(.cell[id]) {
   outline-style: dashed;
+}
+
+/* It covers rows instead of moving them, and a short wait does not show it. */
+.wait {
+  position: absolute;
+  bottom: var(--space-4);
+  z-index: 3;
+  align-self: center;
+  max-width: 90%;
+  padding: var(--space-2) var(--space-3);
+  border: 1px solid var(--color-accent);
+  border-radius: var(--radius-large);
+  background: var(--color-surface);
+  pointer-events: none;
+  animation: appear 1ms 400ms both;
+}
+
+@keyframes appear {
+  from {
+    visibility: hidden;
+  }
 }
 
 .line {

@@ -34,13 +34,15 @@ import type { RowListFilter } from './use-row-list'
 import type { RowSelection } from './use-row-selection'
 
 /** The rows view of a table: the bar of its regions, a filter, and the list of rows. */
-const { list, where, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen, changes } =
+const { list, where, regions, tableId, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen, changes } =
   defineProps<{
     list: RowListFilter
     /** The conditions of the filter by value, or an empty text. */
     where: string
     regions: TableRegions
-    /** The open table, or undefined for the list of all keys. */
+    /** Undefined for the list of all keys. */
+    tableId: number | undefined
+    /** The open table, as soon as it is known. */
     node?: TableNode | undefined
     /** The table's column definitions, or undefined for a key-value table. */
     table?: RowTable | undefined
@@ -166,6 +168,7 @@ const rowMenu = computed(() => [
 defineExpose({
   finishEdit: edit.save,
   focus: () => rowList.value?.focus(),
+  keepKeys: () => rowList.value?.keepKeys(),
   noteAddition: (keyHex: string) => rowList.value?.noteAddition(keyHex),
   activeColumn: () => rowList.value?.activeColumn(),
   scrollToRegion: (regionId: number) => void rowList.value?.scrollToRegion(regionId),
@@ -248,34 +251,37 @@ defineExpose({
     >
       <ActionButton @click="prefix = ''">{{ t('data.showAll') }}</ActionButton>
     </EmptyState>
-    <ContextMenu v-else-if="rowsStore.regions.length > 0" :label="t('data.rowMenu')" :items="rowMenu">
+    <ContextMenu
+      v-else-if="rowsStore.regions.length > 0 || list.isAwaited.value"
+      :label="t('data.rowMenu')"
+      :items="rowMenu"
+    >
       <div class="list column grow-down">
         <RowList
           ref="rowList"
-          :key="tableName"
+          :key="tableId"
           :table-name
           :selection
           :edit
           :fill
-          :table-id="node?.tableId"
+          :table-id
           :can-write
           :regions
           :table
           :is-filtered
+          :is-awaited="list.isAwaited.value"
           :whole-keys
           :filter-columns
           @select="emit('select', $event)"
           @open="emit('open')"
           @filter="addCondition"
-        />
+        >
+          <LoadingNote v-if="rowsStore.regions.length === 0 && !list.error.value" :text="t('data.loading')" />
+        </RowList>
       </div>
     </ContextMenu>
-    <LoadingNote
-      v-else-if="!list.error.value && !list.whereError.value && !rowsStore.filter"
-      :text="t('data.loading')"
-    />
   </template>
-  <UnsavedChanges :table-id="node?.tableId" @decided="rowList?.focus()" />
+  <UnsavedChanges :table-id @decided="rowList?.focus()" />
 </template>
 
 <style scoped>

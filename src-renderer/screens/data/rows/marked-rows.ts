@@ -50,5 +50,5 @@ export function useMarkedRows(
 
   const markAll = () => select(idsOf(lines()))
 
-  return { activeId, lastIndex, extendTo, toggle, markAll }
+  return { activeId, anchorId, lastIndex, extendTo, toggle, markAll }
 }

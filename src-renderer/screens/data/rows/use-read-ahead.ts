@@ -4,7 +4,7 @@ import type { RegionRows } from '#renderer/parts/tables/region-rows'
 import { MAX_ROWS_PER_REQUEST, useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
-import type { CursorGap } from '../grid/use-cell-cursor'
+import type { AwaitedGap, CursorGap } from '../grid/use-cell-cursor'
 import { usePendingChanges } from '../pending-changes'
 import type { ListLine } from './row-lines'
 
@@ -17,15 +17,16 @@ export interface ListGap extends CursorGap {
   readonly isReadable: boolean
 }
 
-/** Returns the gaps at which the cursor waits. Without writes, it may pass those that cannot be read. */
+/** Returns the gaps at which the cursor waits. Those of a file or a folder that cannot be read will never be filled. */
 export function useListGaps(): ComputedRef<readonly ListGap[]> {
   const rowsStore = useRowsStore()
   const pending = usePendingChanges()
   const session = useSessionStore()
   function gapsOf({ regionId, gaps, error }: RegionRows, place: number): ListGap[] {
     const isReadable = error === undefined && rowsStore.canRead(regionId)
-    if (!isReadable && !session.capabilities.write) return []
-    return gaps.map(({ start, end }) => ({ start: bytesToHex(start), end: end && bytesToHex(end), place, isReadable }))
+    if (!isReadable && !session.capabilities.live) return []
+    const state = { place, isReadable, isPassable: !isReadable && !session.capabilities.write }
+    return gaps.map(({ start, end }) => ({ start: bytesToHex(start), end: end && bytesToHex(end), ...state }))
   }
   return computed(() => pending.regions.flatMap(gapsOf))
 }
@@ -36,7 +37,7 @@ interface ReadAheadOptions {
   /** Returns the cursor's key in hex, and the index of its line or -1. */
   readonly cursor: () => { readonly id: string | undefined; readonly index: number }
   /** Returns the gap for which a move of the cursor waits. */
-  readonly awaitedGap: () => CursorGap | undefined
+  readonly awaitedGap: () => AwaitedGap | undefined
   /** Returns the lines in view that may be replaced by their rows. */
   readonly linesInView: () => readonly ListLine[]
 }
@@ -50,13 +51,14 @@ export function useReadAhead({ lines, gaps, cursor, awaitedGap, linesInView }: R
     const { id = '', index } = cursor()
     const around = readable.find(({ start, end }) => id !== '' && start <= id && (end === undefined || id < end))
     if (around !== undefined) return { place: around.place, from: id }
-    const awaited = readable.find(({ start }) => start === awaitedGap()?.start)
-    // Rows can only be read forwards, so a move up needs the whole gap.
+    const { start: awaitedStart, needs } = awaitedGap() ?? {}
+    const awaited = readable.find(({ start }) => start === awaitedStart)
     if (awaited)
       return {
         place: awaited.place,
         from: awaited.start,
-        maxRows: awaited.start < id ? MAX_ROWS_PER_REQUEST : undefined,
+        lastBefore: needs === 'last' ? awaited.end : undefined,
+        maxRows: needs === 'all' ? MAX_ROWS_PER_REQUEST : undefined,
       }
     const nearLines = [...(index < 0 ? [] : lines().slice(index, index + LINES_AHEAD)), ...linesInView()]
     const starts = nearLines.flatMap((line) => (line.kind === 'rest' ? bytesToHex(line.gap.start) : []))
@@ -67,7 +69,11 @@ export function useReadAhead({ lines, gaps, cursor, awaitedGap, linesInView }: R
     watch(
       [nextRead, () => rowsStore.isLoading],
       ([read, isLoading]) => {
-        if (read !== undefined && !isLoading) void rowsStore.readMore(read.place, hexToBytes(read.from), read.maxRows)
+        if (read === undefined || isLoading) return
+        const start = hexToBytes(read.from)
+        const end = read.lastBefore === undefined ? undefined : hexToBytes(read.lastBefore)
+        if (start && end) void rowsStore.readLast(read.place, { start, end })
+        else void rowsStore.readMore(read.place, start, read.maxRows)
       },
       { immediate: true },
     ),

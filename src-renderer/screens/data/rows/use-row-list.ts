@@ -19,6 +19,8 @@ export interface RowListFilter {
   readonly prefix: Ref<string>
   /** The prefix of the rows that are in the list now. */
   readonly listedPrefix: ComputedRef<string>
+  /** Whether the first rows are still missing, or the listed ones are for an earlier prefix. */
+  readonly isAwaited: ComputedRef<boolean>
   /** Whether the prefix is invalid hex, or a value that the first key column cannot have. */
   readonly isWrong: ComputedRef<boolean>
   readonly error: ComputedRef<SerializedSandboxError | undefined>
@@ -114,6 +116,12 @@ export function useRowList(
   )
   const error = computed(() => (whereError.value === undefined ? listing.error.value : undefined))
 
+  const isAwaited = computed(() =>
+    rowsStore.regions.length === 0 && rowsStore.filter === undefined
+      ? whereError.value === undefined
+      : prefix.value !== listedPrefix.value && !isWrong.value,
+  )
+
   watch(table, () => {
     rowsStore.clear()
     prefix.value = ''
@@ -132,9 +140,10 @@ export function useRowList(
       (unreadableCount, previousCount) => (unreadableCount < previousCount || rowsStore.isLoading) && update(),
     ),
   )
-  watchDebounced(prefix, (typedPrefix) => typedPrefix !== listedPrefix.value && update(), { debounce: 120 })
+  // A late answer can list a prefix that the user has taken back.
+  watchDebounced([prefix, listedPrefix], ([typed, listed]) => typed !== listed && update(), { debounce: 120 })
 
   const filter = (typedPrefix: string) => void (prefix.value = typedPrefix)
 
-  return { prefix, listedPrefix, isWrong, error, whereError, scan, read, refresh, filter }
+  return { prefix, listedPrefix, isAwaited, isWrong, error, whereError, scan, read, refresh, filter }
 }

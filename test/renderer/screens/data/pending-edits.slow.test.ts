@@ -1,5 +1,6 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
@@ -259,7 +260,9 @@ describe('a table with more rows than are listed', () => {
 
   it('keeps what is typed while the next row is being read as unsaved', async () => {
     delay('keyspace.page')
-    await press('Ctrl+ArrowDown', '1', 'Enter', '2', 'Enter', '3', 'Delete')
+    await api.router.replace({ query: { key: bytesToHex(keys[99] as Uint8Array) } })
+    await flushPromises()
+    await press('1', 'Enter', '2', 'Enter', '3', 'Delete')
     expect([field().exists(), stored()[99]]).toEqual([false, 'N 1'])
     expect(screen.get<HTMLTextAreaElement>('.unsaved-change textarea').element.value).toBe('2\n3')
   })

@@ -24,10 +24,10 @@ function tab(): void {
 
 /** Presses a key, such as `a`, `Enter` or `Ctrl+i`, in the element that has the focus. */
 export function pressKey(name: string): void {
-  const key = name.replace(/^(?:Ctrl|Shift)\+/, '')
+  const key = name.replace(/^(?:Ctrl\+)?(?:Shift\+)?/, '')
   const ctrlKey = name.startsWith('Ctrl+')
   const code = /^[a-z]$/.test(key) ? `Key${key.toUpperCase()}` : key
-  const init = { key, code, ctrlKey, shiftKey: name.startsWith('Shift+'), bubbles: true, cancelable: true }
+  const init = { key, code, ctrlKey, shiftKey: name.includes('Shift+'), bubbles: true, cancelable: true }
   const target = document.activeElement ?? document.body
   if (!target.dispatchEvent(new KeyboardEvent('keydown', init)) || ctrlKey) return
   if (key === 'Tab') tab()

@@ -9,6 +9,7 @@ import type { Random } from '#base/env/random'
 import { SeededRandom } from '#base/env/seeded-random'
 import { keyName } from '#renderer/parts/tables/key-ranges'
 import { runCommand } from '#renderer/services/commands/run-command'
+import { notice } from '#renderer/services/notice'
 import { discardQuestion } from '#renderer/ui/fields/unsaved-input'
 import { ProgramProcess } from '#test/renderer/claims/live/program-process'
 import { firstSeed, isThorough } from '#test/support/thorough'
@@ -283,6 +284,81 @@ it.each(fewSeeds)('gives the same table after failed writes are tried again in a
   const failing = await play(gestures, hasColumns, undefined, random.fork('cluster'))
   const quick = await play(gestures, hasColumns)
   expect(failing.rows, failing.log.join('\n')).toEqual(quick.rows)
+})
+
+/** A pause in which the user lets the cluster catch up. */
+const PAUSE = 'pause'
+
+/**
+ * Opens Data, and presses keys at once, beginning in the field above the grid.
+ * @param slowness whether the first reads are late, or the leaders are lost just before
+ */
+async function playFromStart(keys: readonly string[], hasColumns: boolean, slowness?: 'late reads' | 'election') {
+  const page = new DataPage(program)
+  try {
+    await page.open()
+    const table = await createTable(page, hasColumns)
+    if (slowness === 'late reads') page.delayMs = (path) => (/^tables\.|page|lastRows/.test(path) ? 2_000 : 0)
+    const nodeId = (await page.run(table.segments()))[0]?.leaderStoreId ?? 0
+    if (slowness === 'election') await page.run(page.api.nodes.kill.mutate({ nodeId }))
+    await page.show(`/data/${table.tableId}`)
+    all('.filter input')[0]?.focus()
+    for (const key of keys) {
+      if (key !== PAUSE) pressKey(key)
+      await flushPromises()
+      await page.wait(key === PAUSE && slowness ? 20_000 : slowness ? 30 : 150)
+      if (!slowness) await page.settle()
+    }
+    const screenText = document.body.textContent
+    page.delayMs = () => 0
+    await page.wait(slowness ? 10_000 : 0)
+    await page.settle()
+    const changed = [...(await table.read())].filter(([, { text }]) => !/^(?:old|\["old","old"\])$/.test(text))
+    const keptText = (all('.unsaved-change textarea')[0] as HTMLTextAreaElement | undefined)?.value
+    return { changed: changed.map(([key, { text }]) => `${key} ${text}`), keptText, screenText }
+  } finally {
+    discardQuestion.value?.answer(true)
+    page.close()
+  }
+}
+
+const typeNew = [...'new'.split(''), 'Enter']
+const toValue = ['ArrowDown', 'ArrowDown', 'ArrowRight']
+
+it.each([
+  { name: 'in the first row', keys: [...toValue, ...typeNew], stored: 'k000 new' },
+  { name: 'in the last row', keys: ['ArrowDown', 'Ctrl+End', ...typeNew], stored: 'k459 new' },
+  { name: 'in a new row', keys: ['Ctrl+i', 'a', 'Tab', ...typeNew], stored: 'a new' },
+  { name: 'after a search', keys: [PAUSE, 'k', '3', ...toValue, ...typeNew], stored: 'k300 new' },
+])('stores what is typed $name before that is listed, or shows it as unsaved', async ({ keys, stored }) => {
+  expect((await playFromStart(keys, false)).changed).toEqual([stored])
+  for (const slowness of ['late reads', 'election'] as const) {
+    const { changed, keptText } = await playFromStart(keys, false, slowness)
+    if (keptText === undefined) expect(changed, slowness).toEqual([stored])
+    else expect([changed, keptText], slowness).toEqual([[], expect.stringContaining('new\n')])
+  }
+})
+
+it.each(seeds)('reaches the same cell with keys that are pressed before the rows are listed: seed %i', async (seed) => {
+  const random = new SeededRandom(seed)
+  const moves = ['ArrowDown', 'ArrowUp', 'PageDown', 'PageUp', 'Shift+ArrowUp', 'Ctrl+End', 'Ctrl+End', 'Ctrl+Home']
+  const planned = Array.from({ length: 5 }, () => pick(random, moves))
+  const keys = ['ArrowDown', ...planned, 'End', ...(seed % 2 === 0 ? ['ArrowLeft'] : []), PAUSE, ...typeNew]
+  const quick = await playFromStart(keys, true)
+  const slow = await playFromStart(keys, true, pick(random, ['late reads', 'late reads', 'election'] as const))
+  expect(quick.changed, keys.join()).toHaveLength(1)
+  expect(slow.changed, keys.join()).toEqual(quick.changed)
+})
+
+it.each([
+  { keys: ['Ctrl+a'], count: ROWS },
+  { keys: ['ArrowDown', 'ArrowDown', 'Ctrl+Shift+End'], count: ROWS - 1 },
+])('selects rows that are not listed yet with $keys, and deletes none before that', async ({ keys, count }) => {
+  const waited = await playFromStart(['ArrowDown', ...keys, PAUSE, 'Delete'], false, 'late reads')
+  expect(waited.screenText).toContain(`Delete ${count} rows?`)
+  const hasty = await playFromStart([PAUSE, 'ArrowDown', ...keys, 'Ctrl+c', 'Delete'], false, 'late reads')
+  expect(hasty.screenText).not.toMatch(/Delete \d+ rows/)
+  expect([hasty.keptText, notice.value?.title]).toEqual(['', expect.stringContaining('Copy')])
 })
 
 /** Edits and deletes rows of a table whose vectors are longer than the list shows, and returns its rows at the end. */
