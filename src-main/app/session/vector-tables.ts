@@ -1,4 +1,5 @@
 import { noBytes } from '#base/bytes/bytes'
+import { crc32c } from '#base/bytes/crc32c'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions, VectorTable } from '#database/client/cluster-client'
 import { firstVectors } from '#database/client/vectors/vector-pages'
@@ -24,6 +25,9 @@ import { vectorValuesOf } from '#tools/row-files/common/parse-vectors'
 
 /** The timeout of a search in a local cluster, after which the UI shows whether it waits for a leader. */
 const SEARCH_TIMEOUT_MS = 2_500
+
+/** Earlier releases take a write with a fingerprint for one that must not replace a row. */
+const FIRST_MAJOR_WITH_FINGERPRINTS = 3
 
 type NewVectorRow = Omit<VectorRow, 'values'> & { readonly values: readonly number[] }
 
@@ -72,10 +76,20 @@ export class VectorTables {
   /** Reads one row with all numbers of its vector, and the fingerprint with which {@link put} replaces only this state. */
   async row(tableId: number, id: bigint): Promise<VectorRowView & { readonly fingerprint?: bigint | undefined }> {
     const table = await this.#findTable(tableId)
-    const { client, capabilities } = this.#reader
-    // It is read first, so a write in between causes a conflict. Remote stores may be too old to compare it.
-    const fingerprint = capabilities.hosted ? await client.vectors.fingerprint(table, id) : undefined
+    if (!this.#storesCompare) {
+      const view = await readWholeRow(this.#reader, table, id)
+      return { ...view, fingerprint: view.row && checksumOf(view.row) }
+    }
+    // It is read first, so a write in between causes a conflict.
+    const fingerprint = await this.#reader.client.vectors.fingerprint(table, id)
     return { ...(await readWholeRow(this.#reader, table, id)), fingerprint }
+  }
+
+  /** Whether the stores compare a fingerprint as they write. DingoDB's protocol has no conditional write of a vector. */
+  get #storesCompare(): boolean {
+    const { capabilities, source } = this.#reader
+    const major = Number(/ (\d+)\./.exec(source.version ?? '')?.[1])
+    return capabilities.hosted || (capabilities.ownNodes && major >= FIRST_MAJOR_WITH_FINGERPRINTS)
   }
 
   /**
@@ -103,8 +117,12 @@ export class VectorTables {
    * @throws the errors of {@link preparePut}; CLIENT_CONFLICT if the row no longer has the given fingerprint
    */
   async put(tableId: number, given: NewVectorRow, replaces: boolean, fingerprint?: bigint): Promise<void> {
-    const { cluster, table, row } = await this.preparePut(tableId, given, replaces)
-    const fingerprints = fingerprint === undefined ? undefined : new Map([[row.id, fingerprint]])
+    const { cluster, table, row, existingRow } = await this.preparePut(tableId, given, replaces)
+    const isCompared = fingerprint !== undefined && this.#storesCompare
+    // Otherwise the last read before the write has to do.
+    if (fingerprint !== undefined && !isCompared && fingerprint !== (existingRow && checksumOf(existingRow)))
+      throw new SandboxError('CLIENT_CONFLICT', text('vectorTables.changedMeanwhile', { id: String(row.id) }))
+    const fingerprints = isCompared ? new Map([[row.id, fingerprint]]) : undefined
     await putVector(cluster, table, row, { ifAbsent: !replaces, fingerprints })
   }
 
@@ -123,7 +141,7 @@ export class VectorTables {
     // Prefer the stored fields: another client may have changed them since the page read the row.
     const { scalarTypes, tableData, expiresAtMs } = existingRow ?? row
     const rowToWrite = { ...row, values: vectorValuesOf(table.index, row.values), scalarTypes, tableData, expiresAtMs }
-    return { cluster, table, row: rowToWrite }
+    return { cluster, table, row: rowToWrite, existingRow }
   }
 
   /**
@@ -203,6 +221,17 @@ const readWholeRow = async (cluster: OperatedCluster, table: VectorTable, id: bi
   row: await readRowById(cluster.client, table, id),
   isPartial: table.withTableData !== true,
 })
+
+/** Returns a number from 1 to 2^32 for a row's vector and scalar values. DingoDB sends those in any order. */
+function checksumOf({ values, scalars = {} }: VectorRow): bigint {
+  const cells = Object.keys(scalars)
+    .sort()
+    .map((key) => [key, scalars[key]])
+  const json = JSON.stringify([[...values], cells], (_key, value: unknown) =>
+    typeof value === 'bigint' || typeof value === 'number' ? `${typeof value} ${value}` : value,
+  )
+  return BigInt(crc32c(new TextEncoder().encode(json)) >>> 0) + 1n
+}
 
 const withPreviewValues = <Row extends VectorRow>(row: Row): Row => ({
   ...row,

@@ -59,7 +59,7 @@ function toApiRow({ id, values, scalars = {}, tableData, scalarTypes, expiresAtM
   return { id, values: [...values], scalars: Object.fromEntries(cells), tableData, scalarTypes, expiresAtMs }
 }
 
-/** A row that was read in order to replace it. With a fingerprint, the store checks that it is still the same. */
+/** A row that was read in order to replace it. The write checks by the fingerprint that it is still the same. */
 export interface ReplacedRow {
   readonly row: VectorRow
   readonly fingerprint: bigint | undefined
@@ -208,7 +208,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   /**
-   * Reads a row just before it is replaced, because DingoDB's protocol has no conditional write.
+   * Reads a row and its fingerprint, in order to replace it.
    * @throws API errors; CLIENT_CONFLICT if the row is gone, or `isExpected` is false for it.
    */
   async function readUnchanged(

@@ -1,5 +1,6 @@
-import { beforeAll, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it, vi } from 'vitest'
 import { VectorTables } from '#app/session/vector-tables'
+import { program } from '#database/cluster/program'
 import { tableCalls, type TableCalls } from '#test/support/screen-calls'
 import { TestCluster } from '#test/support/test-cluster'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -79,6 +80,33 @@ describe('a vector table', () => {
     await jobsEnd()
     expect((await listed()).map(({ name }) => name)).toEqual(['colours_2'])
   })
+
+  it.each([
+    { version: `${program.title} ${program.version}`, isAtomic: true },
+    { version: `${program.title} 2.0.0`, isAtomic: false },
+    { version: 'DingoDB 4.0.0', isAtomic: false },
+  ])(
+    'keeps what another client has written since an edit began, on a remote $version',
+    async ({ version, isAtomic }) => {
+      const { client, env } = cluster
+      const remote = new VectorTables(new ClusterReader({ kind: 'remote', client, version }, env.clock))
+      await cluster.run(remote.allowScalars(colours))
+      const rowOf = (name: string) => ({ id: 139n, values: [1, 2, 3], scalars: { name, a: 1n } })
+      const read = () => cluster.run(remote.row(colours, 139n))
+      const { fingerprint } = await read()
+      await cluster.run(vectors.put(colours, rowOf('theirs'), true))
+      const lateEdit = cluster.run(remote.put(colours, rowOf('late'), true, fingerprint))
+      await expect(lateEdit).rejects.toMatchObject({ code: 'CLIENT_CONFLICT' })
+
+      const current = await read()
+      const put = vi.spyOn(client.vectors, 'put')
+      await cluster.run(remote.put(colours, rowOf('ours'), true, current.fingerprint))
+      // Older stores would take a fingerprint for "only if absent".
+      expect(put.mock.calls.map(([, , options]) => options?.fingerprints !== undefined)).toEqual([isAtomic])
+      put.mockRestore()
+      expect((await read()).row?.scalars?.['name']).toBe('ours')
+    },
+  )
 
   it('can have several regions', async () => {
     const table = { name: 'parts', dimension: 1, boundaries: [10n, 20n], replicas: 1 }
