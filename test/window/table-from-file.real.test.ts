@@ -36,6 +36,13 @@ it(
     await see('1 row will be imported.')
     expect(await page.getByText('one.csv is neither').count()).toBe(0)
 
+    const labels = Buffer.from('ham\tsee you\nspam\twin now\nham\tok then\n')
+    await dialog
+      .locator('input[type=file]')
+      .setInputFiles({ name: 'labels.tsv', mimeType: 'text/plain', buffer: labels })
+    await see('may be the header or a row')
+    expect(await dialog.getByRole('radio', { name: 'Line 1' }).isChecked()).toBe(false)
+
     const strayQuotes = Buffer.from('id\titem\n1\t"big one\n2\tsmall\n3\t12"\n')
     await dialog
       .locator('input[type=file]')

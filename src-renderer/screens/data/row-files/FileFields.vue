@@ -140,7 +140,7 @@ function selectFile(files: FileList | null | undefined): void {
     :file
     :dialect="fileDialect"
     :column-names
-    :has-header
+    :has-header="isHeaderOpen ? undefined : hasHeader"
     @choose="updateDialect({ skippedLines: $event, hasHeader: true })"
   />
 </template>

@@ -12,7 +12,8 @@ const { file, dialect, columnNames, hasHeader } = defineProps<{
   file: File
   dialect: DialectOverrides
   columnNames: readonly string[] | undefined
-  hasHeader: boolean
+  /** Undefined while the user still has to decide. No line is chosen then. */
+  hasHeader: boolean | undefined
 }>()
 const emit = defineEmits<{ choose: [skippedLines: number] }>()
 
@@ -23,6 +24,7 @@ const id = useId()
 const frame = useTemplateRef<HTMLElement>('frame')
 // The dialog reads the file, too, and reports its errors.
 const head = computedAsync(() => readFirstLines(toPeekableFile(file), dialect, columnNames).catch(() => undefined))
+const isChosen = (linesAbove: number) => hasHeader !== undefined && linesAbove === head.value?.skippedLines
 
 // Many comments can be above the header.
 watch(head, () => frame.value?.querySelector('.chosen')?.scrollIntoView({ block: 'nearest' }), { flush: 'post' })
@@ -39,14 +41,14 @@ watch(head, () => frame.value?.querySelector('.chosen')?.scrollIntoView({ block:
             :key="linesAbove"
             :class="{
               quiet: linesAbove < head.skippedLines,
-              chosen: linesAbove === head.skippedLines,
-              bold: linesAbove === head.skippedLines && hasHeader,
+              chosen: isChosen(linesAbove),
+              bold: isChosen(linesAbove) && hasHeader,
             }"
             @click="emit('choose', linesAbove)"
           >
             <th scope="row" class="quiet regular">
               <label class="row gap-2">
-                <input type="radio" :name="id" :checked="linesAbove === head.skippedLines" />
+                <input type="radio" :name="id" :checked="isChosen(linesAbove)" />
                 {{ t('data.files.lineNumber', { line: linesAbove + 1 }) }}
               </label>
             </th>

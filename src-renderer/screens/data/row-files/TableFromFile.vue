@@ -129,8 +129,7 @@ async function create(): Promise<void> {
       </div>
       <div
         v-if="shownError || dryRun?.refused || dryRun?.notes.length"
-        class="stack gap-3 scroll pt-2"
-        :class="{ findings: plan }"
+        class="findings stack gap-3 scroll pt-2"
         tabindex="0"
       >
         <template v-if="dryRun">
