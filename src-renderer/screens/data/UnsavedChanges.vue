@@ -69,9 +69,10 @@ function decide(change: PendingChange, retry?: () => void): void {
 </template>
 
 <style scoped>
+/* The space at the bottom is for a notice, which would cover a change and its buttons. */
 section {
   max-height: 40%;
-  padding: var(--space-2) 0;
+  padding: var(--space-2) 0 64px;
   border-top: 1px solid var(--color-alarm-line);
 }
 
