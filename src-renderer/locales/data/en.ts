@@ -158,7 +158,7 @@ export const en = {
     repeatChange: 'That row keeps its value. Check it, and repeat your change.',
     stray: 'Typing without a row',
     strayWhy:
-      'The rows for these keys were not in the list, so nothing was changed. Select a cell or press Esc to continue. You can copy your text and paste it there.',
+      'The rows that you meant were not in the list, so nothing was changed. Select a cell or press Esc to continue. You can copy your text and paste it there.',
     waiting: 'Waiting for rows that are not read yet.',
     stopWaiting: 'Esc cancels.',
     notSelectedYet: 'Nothing was copied, because the rows that you have selected are not in the list yet.',

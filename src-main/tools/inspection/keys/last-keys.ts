@@ -6,7 +6,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { readVerifiedPage } from '#database/client/verified-page'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import type { TableNames } from './key-view'
-import { scanPages } from './scan-pairs'
+import { scanPairs } from './scan-pairs'
 
 /** Returns the first `limit` keys of a range. */
 export type ScanKeys = (range: KeyRange, limit: number) => Promise<readonly Uint8Array[]>
@@ -58,7 +58,7 @@ export function findLastRows(
       const keys: Uint8Array[] = []
       if (isEmptyRange(part)) return keys
       const options = { limit, pageSize: limit, keysOnly: true, snapshot, onIndexRegion: () => undefined }
-      for await (const page of scanPages(client, tables, part, options)) keys.push(...page.map(({ key }) => key))
+      for await (const { key } of scanPairs(client, tables, part, options)) keys.push(key)
       return keys
     })
   return findLastKeys(scanKeys, range, count)

@@ -124,10 +124,7 @@ export function useCellCursor(options: CursorOptions) {
 
   const selectAllColumns = () => changeColumns(() => (hasWholeRows.value = true))
 
-  function selectAll(): void {
-    selectAllColumns()
-    carryOut({ ...currentMove(), selectsAll: true })
-  }
+  const selectAll = () => void carryOut({ ...currentMove(), selectsAll: true })
 
   /** Returns the index of the last line that `count` rows from a key reach, or -1, and the gap that stops the move. */
   function follow(fromId: string | undefined, count: number): { readonly index: number; readonly gap?: AwaitedGap } {
@@ -171,7 +168,8 @@ export function useCellCursor(options: CursorOptions) {
 
   /** Takes the steps of a move until one meets a gap. */
   function walk({ fromId, anchorId: firstAnchorId, steps }: Move) {
-    let [id, anchorId] = [fromId, firstAnchorId]
+    let id = fromId
+    let anchorId = firstAnchorId
     let index = -1
     for (const { rows: count, isExtending } of steps) {
       const reached = follow(id, count)
@@ -199,8 +197,10 @@ export function useCellCursor(options: CursorOptions) {
       gap !== undefined && waitingMove.value !== undefined && reachedId === waitingMove.value.reachedId
     if (gapInside === undefined && !isStillWaiting) {
       const anchorIndex = lines().findIndex((line) => line.id === anchorId)
-      if (move.selectsAll) rows.markAll()
-      else if (id !== undefined && move.steps.at(-1)?.isExtending !== true) select(new Set([id]))
+      if (move.selectsAll) {
+        selectAllColumns()
+        rows.markAll()
+      } else if (id !== undefined && move.steps.at(-1)?.isExtending !== true) select(new Set([id]))
       else if (id !== undefined && (index !== activeIndex.value || anchorId !== rows.anchorId.value))
         rows.extendTo(index, anchorIndex)
       if (!move.selectsAll) options.onMove(index)

@@ -538,9 +538,6 @@ defineExpose({
         </div>
       </div>
     </div>
-    <p v-if="waitText" class="wait small" role="status">
-      {{ t('sentences', { first: waitText, second: t('data.grid.stopWaiting') }) }}
-    </p>
     <KeyCatcher
       ref="catcher"
       :style="catcherStyle"
@@ -550,6 +547,9 @@ defineExpose({
       @keydown="onKey"
       @typed="typeText"
     />
+    <p v-if="waitText" class="wait small" role="status">
+      {{ t('sentences', { first: waitText, second: t('data.grid.stopWaiting') }) }}
+    </p>
     <CellEditor
       v-if="edit.cell.value"
       :edit
@@ -589,10 +589,10 @@ defineExpose({
   outline-style: dashed;
 }
 
-/* It covers rows instead of moving them, and a short wait does not show it. */
+/* It covers rows instead of moving them, and stays above a notice. A short wait does not show it. */
 .wait {
   position: absolute;
-  bottom: var(--space-4);
+  bottom: 72px;
   z-index: 3;
   align-self: center;
   max-width: 90%;

@@ -259,7 +259,7 @@ defineExpose({
       <div class="list column grow-down">
         <RowList
           ref="rowList"
-          :key="tableId"
+          :key="tableId ?? 'all'"
           :table-name
           :selection
           :edit
@@ -324,6 +324,7 @@ input {
   background: none;
   color: var(--color-text);
   font: inherit;
+  text-overflow: ellipsis;
   outline: none;
 }
 
