@@ -21,6 +21,7 @@ export function summarizeResponse({ form }: Action, response: unknown): TextValu
       'story.items',
     )
   if (/^(put-vector|delete-vector|delete-range|batch|append) /.test(form)) return text('labRequests.done')
+  if (form === 'read KEY and KEY COUNT times') return text('labRequests.done')
   if (form === 'get KEY as of MS' && response === undefined) return text('labRequests.notSent')
   if (!(response instanceof Map)) return undefined
   const rows = [...(response as ReadonlyMap<string, string | readonly string[]>)]
