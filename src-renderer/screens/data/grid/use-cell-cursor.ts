@@ -44,6 +44,8 @@ interface CursorOptions {
   readonly gaps: () => readonly CursorGap[]
   /** Whether the list that the user has asked for is still missing. `lines` may be those of an earlier search. */
   readonly isListAwaited: () => boolean
+  /** Whether a form is open. Another selection would close it, so a waiting move goes on only afterwards. */
+  readonly isFormOpen: () => boolean
   readonly marked: () => MarkedRows
   /** Returns the place of the last column that can be selected. */
   readonly lastPlace: () => number
@@ -208,9 +210,15 @@ export function useCellCursor(options: CursorOptions) {
     waitingMove.value = gap && { ...move, gap, reachedId }
     return gap === undefined ? index : -1
   }
-  watch([lines, options.isListAwaited], () => {
+  watch([options.isFormOpen, lines, options.gaps, options.isListAwaited], ([isFormOpen], [wasFormOpen]) => {
     if (!options.isListAwaited()) for (const change of columnChanges.splice(0)) change()
-    if (waitingMove.value !== undefined) carryOut(waitingMove.value)
+    const move = waitingMove.value
+    if (move === undefined || isFormOpen) return
+    const selectsSeveral = move.selectsAll === true || move.steps.at(-1)?.isExtending === true
+    if (!wasFormOpen || !selectsSeveral) return void carryOut(move)
+    // Opening the form would have ended that selection.
+    stopWaiting()
+    select(new Set())
   })
   watch(rows.activeId, (id) => waitingMove.value && id !== waitingMove.value.reachedId && stopWaiting())
 

@@ -35,27 +35,43 @@ import { useListGaps, useReadAhead } from './use-read-ahead'
 import type { RowSelection } from './use-row-selection'
 
 /** The grid of rows, grouped by region. It draws only the cells in view, and scrolling loads more rows. */
-const { regions, table, tableId, tableName, selection, edit, fill, canWrite, isFiltered, isAwaited, wholeKeys } =
-  defineProps<{
-    regions: TableRegions
-    /** The table whose columns are shown, or undefined to show keys and values. */
-    table?: RowTable | undefined
-    /** Undefined for the list of all keys. */
-    tableId: number | undefined
-    /** The name under which the widths of the columns are kept. */
-    tableName: string
-    selection: RowSelection
-    edit: CellEdit
-    fill: CellFill
-    canWrite: boolean
-    isFiltered: boolean
-    /** Whether the rows that the user has asked for are still missing. The grid takes keys all the same. */
-    isAwaited: boolean
-    /** The columns whose headings offer a filter. */
-    filterColumns: readonly string[]
-    /** Whether keys are shown in full, with their table. */
-    wholeKeys: boolean
-  }>()
+const {
+  regions,
+  table,
+  tableId,
+  tableName,
+  selection,
+  edit,
+  fill,
+  canWrite,
+  isFiltered,
+  isAwaited,
+  isPaused,
+  isFormOpen,
+  wholeKeys,
+} = defineProps<{
+  regions: TableRegions
+  /** The table whose columns are shown, or undefined to show keys and values. */
+  table?: RowTable | undefined
+  /** Undefined for the list of all keys. */
+  tableId: number | undefined
+  /** The name under which the widths of the columns are kept. */
+  tableName: string
+  selection: RowSelection
+  edit: CellEdit
+  fill: CellFill
+  canWrite: boolean
+  isFiltered: boolean
+  /** Whether the rows that the user has asked for are still missing. The grid takes keys all the same. */
+  isAwaited: boolean
+  /** Whether a filter by value reads no more rows until the user continues it. */
+  isPaused: boolean
+  isFormOpen: boolean
+  /** The columns whose headings offer a filter. */
+  filterColumns: readonly string[]
+  /** Whether keys are shown in full, with their table. */
+  wholeKeys: boolean
+}>()
 const emit = defineEmits<{ select: [rows: MarkedRows]; open: []; filter: [column: string] }>()
 
 const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
@@ -72,7 +88,7 @@ const hasGap = (region: RegionRows) =>
   !isRead(region) &&
   (rowsStore.filter === undefined || region.error !== undefined || !rowsStore.canRead(region.regionId))
 const lines = computed(() => toListLines(pending.regions, (region) => isFiltered && !hasGap(region)))
-const gaps = useListGaps()
+const gaps = useListGaps(() => isPaused)
 const marked = computed(() => selection.marked.value)
 const headingsPx = computed(() => (table === undefined ? 28 : 44))
 /** The width of the list without its scroll bar. */
@@ -107,6 +123,7 @@ const { highlightedRows, activeIndex, activePlace, selectedPlaces, pointer, ...c
   lines: () => lines.value,
   gaps: () => gaps.value,
   isListAwaited: () => isAwaited,
+  isFormOpen: () => isFormOpen,
   marked: () => marked.value,
   lastPlace,
   pageSize,
@@ -130,7 +147,7 @@ const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionMess
 /** Says why the cursor waits, because the gap's own line may be far out of view. */
 const waitText = computed(() => {
   const { start } = cursor.waitingMove.value?.gap ?? {}
-  if (start === undefined) return undefined
+  if (start === undefined || isFormOpen) return undefined
   const region = rowsStore.regions[gaps.value.find((gap) => gap.start === start)?.place ?? -1]
   if (region?.error) return whyNotRead(region, errorMessageOf(t, region.error))
   return region && !rowsStore.canRead(region.regionId) ? restText(region) : t('data.grid.waiting')
@@ -437,7 +454,10 @@ defineExpose({
     focus()
     stray.add('')
   },
-  noteAddition: (keyHex: string) => void (addedId = keyHex),
+  noteAddition(keyHex: string): void {
+    cursor.stopWaiting()
+    addedId = keyHex
+  },
   activeColumn: () => columns.value[activePlace.value],
   async scrollToRegion(regionId: number): Promise<void> {
     targetRegionId.value = regionId

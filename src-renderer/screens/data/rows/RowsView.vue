@@ -269,6 +269,8 @@ defineExpose({
           :regions
           :table
           :is-filtered
+          :is-form-open
+          :is-paused="list.scan.pause.value !== undefined"
           :is-awaited="list.isAwaited.value"
           :whole-keys
           :filter-columns

@@ -17,14 +17,17 @@ export interface ListGap extends CursorGap {
   readonly isReadable: boolean
 }
 
-/** Returns the gaps at which the cursor waits. Those of a file or a folder that cannot be read will never be filled. */
-export function useListGaps(): ComputedRef<readonly ListGap[]> {
+/**
+ * Returns the gaps at which the cursor waits. Those of a file or a folder that cannot be read will never be filled, and
+ * neither will those of a paused filter, whose status says that more rows may match.
+ */
+export function useListGaps(isPaused: () => boolean): ComputedRef<readonly ListGap[]> {
   const rowsStore = useRowsStore()
   const pending = usePendingChanges()
   const session = useSessionStore()
   function gapsOf({ regionId, gaps, error }: RegionRows, place: number): ListGap[] {
     const isReadable = error === undefined && rowsStore.canRead(regionId)
-    if (!isReadable && !session.capabilities.live) return []
+    if (isReadable ? isPaused() : !session.capabilities.live) return []
     const state = { place, isReadable, isPassable: !isReadable && !session.capabilities.write }
     return gaps.map(({ start, end }) => ({ start: bytesToHex(start), end: end && bytesToHex(end), ...state }))
   }

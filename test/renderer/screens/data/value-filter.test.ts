@@ -99,6 +99,13 @@ it('shows matches while it reads, and stops and continues', async () => {
   deliver()
   await flushPromises()
   expect([keys(), status()]).toEqual([['ada'], 'Stopped: 1 match, 1 row read. More rows may match.'])
+  // Nothing reads on, so the selection must not wait for more rows.
+  await screen.get('[role=grid]').trigger('keydown', { key: 'a', ctrlKey: true })
+  await flushPromises()
+  expect([screen.findAll('.wait').length, screen.findAll('.row-list [aria-selected=true]').length > 0]).toEqual([
+    0,
+    true,
+  ])
   await click('Continue')
   expect([keys(), status()]).toEqual([['ada', 'eve'], 'Done: 2 matches, 3 rows read.'])
 })

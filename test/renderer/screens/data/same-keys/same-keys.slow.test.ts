@@ -350,6 +350,24 @@ it.each(seeds)('reaches the same cell with keys that are pressed before the rows
   expect(slow.changed, keys.join()).toEqual(quick.changed)
 })
 
+const addSevens = ['s', '7', PAUSE, 'Tab', ...'seven'.split(''), 'Enter', PAUSE]
+
+it.each([
+  { moves: ['ArrowDown', 'Ctrl+End'], inForm: addSevens },
+  { moves: ['k', '3', 'ArrowDown', 'ArrowDown'], inForm: addSevens },
+  { moves: ['ArrowDown', 'Ctrl+End'], inForm: ['Escape', PAUSE] },
+  { moves: ['ArrowDown', 'ArrowDown', 'Ctrl+a'], inForm: ['Escape', PAUSE, 'ArrowDown', 'End'] },
+])(
+  'keeps the form open when the rows arrive for which $moves wait, and then takes $inForm',
+  async ({ moves, inForm }) => {
+    const keys = [PAUSE, ...moves, 'Ctrl+i', PAUSE, ...inForm, ...typeNew]
+    const quick = await playFromStart(keys, false)
+    const slow = await playFromStart(keys, false, 'late reads')
+    expect([slow.changed, slow.keptText]).toEqual([quick.changed, quick.keptText])
+    expect([...quick.changed, quick.keptText].join()).toContain('new')
+  },
+)
+
 it.each([
   { keys: ['Ctrl+a'], count: ROWS },
   { keys: ['ArrowDown', 'ArrowDown', 'Ctrl+Shift+End'], count: ROWS - 1 },
