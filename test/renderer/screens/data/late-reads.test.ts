@@ -108,7 +108,9 @@ describe('a late read of vectors', () => {
     api.answers.set('tables.detail', () => ({ ...detail(1), table: colours }))
     api.answers.set('vectors.page', () => ({ rows: stored, lacksScalars: false }))
     api.answers.set('vectors.row', ({ id }: VectorRow) => ({ row: stored.find((row) => row.id === id) }))
-    api.answers.set('vectors.put', (row: VectorRow) => void (stored = [row, ...stored.slice(1)]))
+    api.answers.set('vectors.put', (row: VectorRow) => {
+      stored = [{ ...row, values: Float32Array.from(row.values) }, ...stored.slice(1)]
+    })
     api.answers.set('vectors.delete', () => {
       const [row, ...others] = stored
       stored = others
