@@ -158,9 +158,10 @@ export const en = {
     repeatChange: 'That row keeps its value. Check it, and repeat your change.',
     stray: 'Typing without a row',
     strayWhy:
-      'The rows that you meant were not in the list, so nothing was changed. Select a cell or press Esc to continue. You can copy your text and paste it there.',
+      'The rows that you meant were not in the list, so nothing was changed. To continue, click a cell, or press Esc and then {keys}. You can copy your text and paste it there.',
     waiting: 'Waiting for rows that are not read yet.',
-    stopWaiting: 'Esc cancels.',
+    stopWaiting: 'To cancel, click a cell or press {keys}.',
+    strayBeforeUndo: 'Your latest typing has changed no row. To undo earlier changes, discard it below the grid.',
     notSelectedYet: 'Nothing was copied, because the rows that you have selected are not in the list yet.',
     readMore: 'Read more rows',
     unsaved: 'Changes that could not be saved',

@@ -157,9 +157,10 @@ export const zhCN: Texts<typeof en> = {
     repeatChange: '该行保持原值。请查看后再修改一次。',
     stray: '没有对应行的输入',
     strayWhy:
-      '你要操作的行当时不在列表中，因此没有修改任何数据。请选择一个单元格或按 Esc 后继续。你可以复制这些文本，再粘贴到那里。',
+      '你要操作的行当时不在列表中，因此没有修改任何数据。如要继续，请点击一个单元格，或先按 Esc 再按 {keys}。你可以复制这些文本，再粘贴到那里。',
     waiting: '正在等待尚未读取的行。',
-    stopWaiting: '按 Esc 取消。',
+    stopWaiting: '如要取消，请点击一个单元格或按 {keys}。',
+    strayBeforeUndo: '你最近的输入没有修改任何行。如要撤销更早的修改，请先在表格下方放弃这些输入。',
     notSelectedYet: '你选择的行还不在列表中，因此没有复制任何内容。',
     readMore: '读取更多行',
     unsaved: '未能保存的修改',

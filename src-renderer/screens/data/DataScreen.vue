@@ -28,6 +28,7 @@ import { pauseWhenHidden, onShownAgain, useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import { tableLabel } from '#tools/inspection/common/table-label'
+import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import { provideDataCommands } from './data-commands'
 import { useDataRoute } from './data-route'
@@ -97,10 +98,7 @@ const isAdding = ref(false)
 const editedRow = shallowRef<PairView>()
 const focusedColumn = ref<number>()
 const isDrawerOpen = ref(false)
-const changes = useRowChanges(
-  () => ({ id: table.value, name: name.value }),
-  (keys) => keys.length > 0 && void selection.select(new Set(keys.map(({ bytes }) => bytesToHex(bytes)))),
-)
+const changes = useRowChanges(() => ({ id: table.value, name: name.value }), selectRestoredRows)
 const writeRow = useRowWrite(changes)
 const prepareLive = useOpenOnLive()
 const { rowsToDelete, isConfirmingDelete, countToDelete, remove, removeSelected } = useRowRemoval(
@@ -210,6 +208,13 @@ function selectRows(markedRows: MarkedRows): void {
   else if (isAdding.value) void mayDiscardVisible().then((mayDiscard) => mayDiscard && showSelectedKey())
 }
 
+function selectRestoredRows(keys: readonly KeyView[]): void {
+  if (keys.length === 0) return
+  // If the cursor waits in such a row, selecting it would not end the wait.
+  rowsView.value?.stopWaiting()
+  void selection.select(new Set(keys.map(({ bytes }) => bytesToHex(bytes))))
+}
+
 async function add(): Promise<void> {
   if (rowsView.value?.finishEdit() === false) return
   if (isAdding.value || !(await mayDiscardVisible())) return
@@ -284,10 +289,11 @@ provideDataCommands({
   canWrite,
   whyReadOnly,
   lacksDefinition,
-  isRowAwaited,
+  isRowAwaited: () => isRowAwaited.value || rowsView.value?.isRowAwaited() === true,
   keepKeys: () => rowsView.value?.keepKeys(),
   selection,
   canUndo: changes.canUndo,
+  endsWithStrayKeys: changes.endsWithStrayKeys,
   add,
   edit,
   remove: removeSelected,

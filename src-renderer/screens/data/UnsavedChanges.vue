@@ -1,5 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { formatBinding } from '#renderer/services/commands/key-binding'
+import { onMac } from '#renderer/services/commands/platform'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -61,7 +63,7 @@ function decide(change: PendingChange, retry?: () => void): void {
       <p v-if="warning" class="alarm">{{ warning }}</p>
       <WriteConflictNote v-if="conflict && !error" :conflict />
       <template v-if="strayText !== undefined">
-        <p class="alarm">{{ t('data.grid.strayWhy') }}</p>
+        <p class="alarm">{{ t('data.grid.strayWhy', { keys: formatBinding('Mod+Home', onMac) }) }}</p>
         <textarea class="control mono" readonly aria-live="off" :aria-label="title" :value="strayText" />
       </template>
     </div>

@@ -13,11 +13,12 @@ interface DataActions {
   /** The reason why the open table cannot be changed, if there is one. */
   readonly whyReadOnly: Readonly<Ref<string | undefined>>
   readonly lacksDefinition: Readonly<Ref<boolean>>
-  readonly isRowAwaited: Readonly<Ref<boolean>>
+  readonly isRowAwaited: () => boolean
   /** Keeps the next keys as an unsaved change. Without the form that they are meant for, letters would run commands. */
   readonly keepKeys: () => void
   readonly selection: RowSelection
   readonly canUndo: Readonly<Ref<boolean>>
+  readonly endsWithStrayKeys: () => boolean
   readonly add: () => Promise<void>
   readonly edit: () => Promise<void>
   readonly remove: () => Promise<void>
@@ -41,10 +42,13 @@ export function provideDataCommands(actions: DataActions): void {
     return selection.rows.value.some(({ key }) => isSqlKey(key)) ? t('data.managedBySql') : undefined
   }
   const refusalOfRows = () => refusalOfTable() ?? refusalOfSelection()
-  function refuseAddition(): void {
-    notice.value = { kind: 'reason', title: t('data.addRow'), text: t('data.noDefinitionYet') }
+  function refuse(title: string, text: string): void {
+    notice.value = { kind: 'reason', title, text }
     actions.keepKeys()
   }
+  const refuseAddition = () => refuse(t('data.addRow'), t('data.noDefinitionYet'))
+  // An undo would take back an earlier change than the user means, and move the cursor to its row.
+  const refuseUndo = () => refuse(t('data.undoChange'), t('data.grid.strayBeforeUndo'))
   provideCommands(
     [
       {
@@ -61,10 +65,10 @@ export function provideDataCommands(actions: DataActions): void {
         group: 'edit',
         keys: ['Mod+E', 'E'],
         unavailable() {
-          if (actions.isRowAwaited.value) return refusalOfTable()
+          if (actions.isRowAwaited()) return refusalOfTable()
           return refusalOfRows() ?? (selectedCount() > 1 ? t('data.selectOne') : undefined)
         },
-        run: () => (actions.isRowAwaited.value ? actions.keepKeys() : actions.edit()),
+        run: () => (actions.isRowAwaited() ? actions.keepKeys() : actions.edit()),
       },
       {
         id: 'data.delete',
@@ -79,8 +83,10 @@ export function provideDataCommands(actions: DataActions): void {
         title: () => t('data.undoChange'),
         group: 'edit',
         keys: ['Mod+Z'],
-        unavailable: () => writeRefusal() ?? (actions.canUndo.value ? undefined : t('data.noChangeToUndo')),
-        run: actions.undo,
+        unavailable: () =>
+          writeRefusal() ??
+          (actions.canUndo.value || actions.endsWithStrayKeys() ? undefined : t('data.noChangeToUndo')),
+        run: () => (actions.endsWithStrayKeys() ? refuseUndo() : actions.undo()),
       },
       {
         id: 'data.newTable',

@@ -4,6 +4,8 @@ import type { TableChoice } from '../data-route'
 import { usePendingChanges, type PendingChange } from '../pending-changes'
 
 const SEPARATORS: Readonly<Record<string, string>> = { Enter: '\n', ArrowDown: '\n', Tab: '\t', ArrowRight: '\t' }
+/** The other keys that end a value. They skip no cell of a paste, so they count only after a value. */
+const VALUE_ENDS: Readonly<Record<string, string>> = { ArrowUp: '\n', Escape: '\n', e: '\n', ArrowLeft: '\t' }
 
 /**
  * Keeps what the user types while the cursor's row is not listed, as an unsaved change. All later keys follow it until
@@ -14,15 +16,27 @@ export function useStrayKeys(table: () => TableChoice | undefined) {
   const pending = usePendingChanges()
   const change = shallowRef<PendingChange>()
   const isActive = computed(() => change.value !== undefined && change.value.isDiscarded !== true)
+  let lastKey: string | undefined
 
   function add(typed: string): void {
+    lastKey = undefined
     const kept = isActive.value && change.value ? change.value : pending.add(table(), [])
     kept.failure = { title: () => t('data.grid.stray'), strayText: (kept.failure?.strayText ?? '') + typed }
     change.value = kept
   }
 
   /** Adds the text of a key that types no character. */
-  const addKey = (key: string) => add(isActive.value ? (SEPARATORS[key] ?? '') : '')
+  function addKey(key: string): void {
+    const isInValue = /[^\t\n]$/.test(change.value?.failure?.strayText ?? '')
+    add(isActive.value ? (SEPARATORS[key] ?? (isInValue ? VALUE_ENDS[key] : undefined) ?? '') : '')
+    lastKey = key
+  }
 
-  return { isActive, add, addKey, end: () => void (change.value = undefined) }
+  return {
+    isActive,
+    add,
+    addKey,
+    followsEscape: () => lastKey === 'Escape',
+    end: () => void (change.value = undefined),
+  }
 }

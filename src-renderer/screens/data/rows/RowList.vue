@@ -7,7 +7,7 @@ import { isRead, type RegionRows } from '#renderer/parts/tables/region-rows'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { provideCommands } from '#renderer/services/commands/command-registry'
-import { belongsToInputMethod } from '#renderer/services/commands/key-binding'
+import { belongsToInputMethod, formatBinding } from '#renderer/services/commands/key-binding'
 import { onMac } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useClusterI18n } from '#renderer/services/messages/cluster-i18n'
@@ -235,6 +235,8 @@ const stray = useStrayKeys(() => tableId ?? 'all')
 /** The key of the row that the form has added, while the cursor stays there. Keys are not meant for a stored row in its place. */
 let addedId: string | undefined
 const isAtBlockedAddition = () => addedId !== undefined && pending.hasBlockedAddition(addedId)
+/** Whether the user has moved on from the selected row, to one that is not listed. */
+const isRowAwaited = () => cursor.waitingMove.value !== undefined || stray.isActive.value
 /** Whether a key that changes a cell has no row to change. */
 const isAstray = () => stray.isActive.value || cursor.lacksRow.value || isAtBlockedAddition()
 /** Whether typed text has no row. After a deletion, the keys without text do nothing, so they need not be kept. */
@@ -245,10 +247,13 @@ function endStraying(): void {
   cursor.stopWaiting()
 }
 watch(cursor.activeId, (id) => {
-  if (id !== addedId) addedId = undefined
+  // An added row is known, but the column that the kept keys would have reached is not.
+  if (id === addedId && id !== undefined) return
+  addedId = undefined
   stray.end()
 })
-watch(stray.isActive, cursor.stopWaiting)
+// The kept keys may have moved on, so the end of the waiting move is no longer the row that the user means.
+watch(stray.isActive, (isActive) => isActive && cursor.stopWaiting())
 
 async function editCell(index: number, place: number, typed?: string): Promise<void> {
   const line = lines.value[index]
@@ -279,6 +284,8 @@ async function saveCell(step: number, arrow?: KeyboardEvent): Promise<void> {
   const index = activeIndex.value
   const nextIndex = cursor.moveBy(step)
   if (nextIndex === index) return
+  // The next keys are meant for an editor, which an answer must not open.
+  if (nextIndex < 0) return stray.add('')
   cursor.moveToColumn(step > 0 ? firstPlace : lastPlace())
   await editCell(nextIndex, activePlace.value)
 }
@@ -315,7 +322,7 @@ provideCommands([
     },
     group: 'edit',
     unavailable() {
-      if (cursor.waitingMove.value || stray.isActive.value) return t('data.grid.notSelectedYet')
+      if (isRowAwaited()) return t('data.grid.notSelectedYet')
       return selection.rows.value.length === 0 ? t('data.selectFirst') : undefined
     },
     run: async () => void (await copyCells(selection.rows.value, selectedColumns())),
@@ -401,19 +408,25 @@ function beginsValue(key: string): boolean {
 const typeText = (typed: string) =>
   isTextAstray() ? stray.add(typed) : void editCell(activeIndex.value, activePlace.value, typed)
 
-/** Takes a key that would act on the wrong row, and returns whether it has. Moves count as long as nothing is typed. */
+/**
+ * Takes a key that would act on the wrong row, and returns whether it has. Moves count as long as nothing is typed.
+ * Escape ends neither a wait nor the keeping of keys, because it would not bring the cursor back on a quick cluster.
+ */
 function takeStrayKey(event: KeyboardEvent): boolean {
   const { key } = event
-  if (key === 'Escape' && (stray.isActive.value || cursor.waitingMove.value || isAtBlockedAddition())) {
-    endStraying()
-    return true
-  }
   if (!isAstray() || !canWrite) return false
   const isShortcut = event.ctrlKey || event.metaKey
+  // After Escape, no editor would be open, so these keys reach the same cell from anywhere.
+  if (stray.isActive.value && stray.followsEscape() && isShortcut && !event.shiftKey && /^(?:Home|End)$/.test(key)) {
+    endStraying()
+    return false
+  }
   const changesRow = isShortcut ? /^[ex]$/.test(key) : /^(?:Enter|F2|Delete|Backspace)$/.test(key)
-  const isMove = /^(?:Arrow|Page|Home|End|Tab)/.test(key)
+  // Tab leads to the details of the row that the user has left, and to their buttons.
+  const reachesOldRow = key === 'Tab' && !event.shiftKey && cursor.waitingMove.value !== undefined
+  const isMove = /^(?:Arrow|Page|Home|End|Tab|Escape)/.test(key) || (isShortcut && /^[az]$/.test(key))
   if (isCharacter(event)) stray.add(key)
-  else if (changesRow || (stray.isActive.value && (isMove || (isShortcut && key === 'z')))) stray.addKey(key)
+  else if (changesRow || reachesOldRow || (stray.isActive.value && isMove)) stray.addKey(key)
   else return false
   return true
 }
@@ -442,6 +455,11 @@ function onKey(event: KeyboardEvent): void {
   event.preventDefault()
 }
 
+function onPress(index: number, event: MouseEvent): void {
+  if (lines.value[index]?.kind === 'row') endStraying()
+  pointer.onPress(index, event)
+}
+
 /** Prevents a long touch from opening the menu, which would not select the row first. */
 function preventTouchMenu(event: PointerEvent): void {
   if (event.pointerType !== 'mouse') event.preventDefault()
@@ -449,6 +467,8 @@ function preventTouchMenu(event: PointerEvent): void {
 
 defineExpose({
   focus,
+  isRowAwaited,
+  stopWaiting: cursor.stopWaiting,
   /** Keeps the next keys as an unsaved change, because the form for which they are meant cannot open yet. */
   keepKeys(): void {
     focus()
@@ -474,7 +494,7 @@ defineExpose({
       :id="gridId"
       ref="scroller"
       class="row-list scroll relative grow-down"
-      :class="{ waiting: cursor.waitingMove.value || stray.isActive.value }"
+      :class="{ waiting: isRowAwaited() }"
       :style="{ '--view-width': `${widthPx}px` }"
       role="grid"
       tabindex="0"
@@ -484,7 +504,6 @@ defineExpose({
       aria-multiselectable="true"
       :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
       @focus="passFocusToCatcher"
-      @mousedown="endStraying"
       @keydown.self="onKey"
     >
       <slot />
@@ -511,7 +530,7 @@ defineExpose({
           :aria-rowindex="index + 2"
           :aria-selected="line.kind === 'row' ? highlightedRows.has(line.id) : undefined"
           @pointerdown="preventTouchMenu"
-          @mousedown="pointer.onPress(index, $event)"
+          @mousedown="onPress(index, $event)"
           @mouseover="pointer.onDrag(index, $event)"
           @contextmenu="pointer.onContextMenu(index, $event)"
           @click="pointer.onClick(index, $event)"
@@ -568,7 +587,12 @@ defineExpose({
       @typed="typeText"
     />
     <p v-if="waitText" class="wait small" role="status">
-      {{ t('sentences', { first: waitText, second: t('data.grid.stopWaiting') }) }}
+      {{
+        t('sentences', {
+          first: waitText,
+          second: t('data.grid.stopWaiting', { keys: formatBinding('Mod+Home', onMac) }),
+        })
+      }}
     </p>
     <CellEditor
       v-if="edit.cell.value"

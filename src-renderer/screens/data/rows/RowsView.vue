@@ -168,6 +168,8 @@ const rowMenu = computed(() => [
 defineExpose({
   finishEdit: edit.save,
   focus: () => rowList.value?.focus(),
+  isRowAwaited: () => rowList.value?.isRowAwaited() === true,
+  stopWaiting: () => rowList.value?.stopWaiting(),
   keepKeys: () => rowList.value?.keepKeys(),
   noteAddition: (keyHex: string) => rowList.value?.noteAddition(keyHex),
   activeColumn: () => rowList.value?.activeColumn(),

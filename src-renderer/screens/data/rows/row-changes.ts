@@ -364,7 +364,17 @@ export function useRowChanges(
     } else table.notify({ kind: 'error', title: title(), error })
   }
 
+  /** Whether the user's latest change in the open table is typing that has found no row. */
+  function endsWithStrayKeys(): boolean {
+    const { id: tableId } = openTable()
+    const latestId = latestChange(tables.get(tableId))?.pending.id ?? 0
+    return pending.failed.some(
+      ({ id, table, failure }) => table === tableId && id > latestId && failure?.strayText !== undefined,
+    )
+  }
+
   return {
+    endsWithStrayKeys,
     enqueue,
     overwrite,
     remove,

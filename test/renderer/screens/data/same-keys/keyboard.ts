@@ -14,10 +14,10 @@ function insert(field: TextField, typed: string): void {
   field.dispatchEvent(new Event('input', { bubbles: true }))
 }
 
-function tab(): void {
+function tab(step: number): void {
   const isHidden = (stop: Element) => stop.closest('details:not([open])') !== null && !stop.matches('summary')
   const stops = [...document.querySelectorAll<HTMLElement>(TAB_STOPS)].filter((stop) => !isHidden(stop))
-  const next = stops[stops.indexOf(document.activeElement as HTMLElement) + 1]
+  const next = stops[stops.indexOf(document.activeElement as HTMLElement) + step]
   next?.focus()
   if (next instanceof HTMLInputElement) next.select()
 }
@@ -30,7 +30,7 @@ export function pressKey(name: string): void {
   const init = { key, code, ctrlKey, shiftKey: name.includes('Shift+'), bubbles: true, cancelable: true }
   const target = document.activeElement ?? document.body
   if (!target.dispatchEvent(new KeyboardEvent('keydown', init)) || ctrlKey) return
-  if (key === 'Tab') tab()
+  if (key === 'Tab') tab(init.shiftKey ? -1 : 1)
   else if (target instanceof HTMLButtonElement && (key === 'Enter' || key === ' ')) target.click()
   else if (target instanceof HTMLInputElement && key === 'Enter') target.form?.requestSubmit()
   else if (key.length === 1 && isTextField(target)) insert(target, key)

@@ -293,7 +293,12 @@ const PAUSE = 'pause'
  * Opens Data, and presses keys at once, beginning in the field above the grid.
  * @param slowness whether the first reads are late, or the leaders are lost just before
  */
-async function playFromStart(keys: readonly string[], hasColumns: boolean, slowness?: 'late reads' | 'election') {
+async function playFromStart(
+  keys: readonly string[],
+  hasColumns: boolean,
+  slowness?: 'late reads' | 'election',
+  pauseMs = 20_000,
+) {
   const page = new DataPage(program)
   try {
     await page.open()
@@ -303,19 +308,34 @@ async function playFromStart(keys: readonly string[], hasColumns: boolean, slown
     if (slowness === 'election') await page.run(page.api.nodes.kill.mutate({ nodeId }))
     await page.show(`/data/${table.tableId}`)
     all('.filter input')[0]?.focus()
+    /** Every value that a cell has had after a write, as `key column value`. */
+    const cellValues = new Set<string>()
+    let hasWritten = false
+    if (!slowness) page.delayMs = (path) => ((hasWritten ||= /compareAndSet|delete|restore/.test(path)), 0)
+    async function noteCells() {
+      const rows = await table.read()
+      for (const [key, { text }] of rows)
+        for (const [column, value] of text.split(',').entries()) cellValues.add(`${key} ${column} ${value}`)
+      for (let number = 0; number < ROWS; number++)
+        if (!rows.has(rowName(number))) cellValues.add(`${rowName(number)} deleted`)
+      hasWritten = false
+      return rows
+    }
     for (const key of keys) {
       if (key !== PAUSE) pressKey(key)
       await flushPromises()
-      await page.wait(key === PAUSE && slowness ? 20_000 : slowness ? 30 : 150)
+      discardQuestion.value?.answer(true)
+      await page.wait(key === PAUSE && slowness ? pauseMs : slowness ? 30 : 150)
       if (!slowness) await page.settle()
+      if (hasWritten) await noteCells()
     }
     const screenText = document.body.textContent
     page.delayMs = () => 0
     await page.wait(slowness ? 10_000 : 0)
     await page.settle()
-    const changed = [...(await table.read())].filter(([, { text }]) => !/^(?:old|\["old","old"\])$/.test(text))
+    const changed = [...(await noteCells())].filter(([, { text }]) => !/^(?:old|\["old","old"\])$/.test(text))
     const keptText = (all('.unsaved-change textarea')[0] as HTMLTextAreaElement | undefined)?.value
-    return { changed: changed.map(([key, { text }]) => `${key} ${text}`), keptText, screenText }
+    return { changed: changed.map(([key, { text }]) => `${key} ${text}`), keptText, screenText, cellValues }
   } finally {
     discardQuestion.value?.answer(true)
     page.close()
@@ -337,6 +357,47 @@ it.each([
     if (keptText === undefined) expect(changed, slowness).toEqual([stored])
     else expect([changed, keptText], slowness).toEqual([[], expect.stringContaining('new\n')])
   }
+})
+
+/** Plans keys of all kinds around moves to rows that are not listed. No two typed values are the same. */
+function planAnyKeys(random: Random): string[] {
+  let number = 0
+  const value = () => ['v', ...String((number += 1)).split('')]
+  const anyKeys = () =>
+    pick(random, [
+      () => [pick(random, ['ArrowUp', 'ArrowDown', 'ArrowLeft', 'ArrowRight', 'PageUp', 'PageDown', 'Home', 'End'])],
+      () => [pick(random, ['Ctrl+End', 'Ctrl+Home', 'Shift+ArrowUp', 'Ctrl+Shift+ArrowDown', 'Ctrl+a', 'Shift+ '])],
+      () => [pick(random, ['Enter', 'Tab', 'Shift+Tab', 'F2', 'Delete', 'Ctrl+i', 'Ctrl+e', 'e'])],
+      () => ['Escape', ...pick(random, [[], [], ['Ctrl+Home', 'End'], ['Ctrl+End']])],
+      () => [pick(random, ['Ctrl+z', PAUSE])],
+      () => [...value(), ...pick(random, [[], ['Enter'], ['ArrowUp'], ['Tab'], ['Escape']])],
+    ])()
+  const some = (max: number) => Array.from({ length: random.integer(1, max) }, anyKeys).flat()
+  const round = () => [
+    ...pick(random, [['Ctrl+End'], ['Ctrl+ArrowDown'], ['Ctrl+End', 'PageUp']]),
+    ...some(3),
+    ...pick(random, [[], ['Escape'], [PAUSE]]),
+    ...pick(random, [() => [], anyKeys])(),
+    ...value(),
+    'Enter',
+  ]
+  const firstEdit = [...toValue, 'ArrowDown', 'End', ...value(), 'Enter', ...pick(random, [[], ['ArrowUp']])]
+  return [PAUSE, ...firstEdit, ...round(), ...round()]
+}
+
+it.each(seeds)('writes no value to a cell that does not get it on a quick cluster: seed %i', async (seed) => {
+  const keys = planAnyKeys(new SeededRandom(seed))
+  const quick = await playFromStart(keys, seed % 2 === 0)
+  const slow = await playFromStart(keys, seed % 2 === 0, 'late reads', 7_000)
+  const wrongValues = [...slow.cellValues].filter((cell) => !quick.cellValues.has(cell) && !cell.includes('old'))
+  expect(wrongValues, keys.join()).toEqual([])
+})
+
+it('keeps the values apart that are typed without a row, until Escape and Ctrl+Home select one', async () => {
+  const astray = ['Ctrl+End', 'F2', 'Escape', 'a', 'Escape', 'b', 'ArrowUp', 'c', 'ArrowLeft', 'd', 'Enter']
+  const keys = [PAUSE, ...toValue, ...astray, 'Escape', 'Ctrl+Home', 'End', ...typeNew]
+  const { changed, keptText } = await playFromStart(keys, false, 'late reads')
+  expect([changed, keptText]).toEqual([['k000 new'], 'a\nb\nc\td\n'])
 })
 
 it.each(seeds)('reaches the same cell with keys that are pressed before the rows are listed: seed %i', async (seed) => {
