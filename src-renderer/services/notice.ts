@@ -10,6 +10,8 @@ export type Notice =
       readonly text: TextValue
       /** Whether an action has failed or its result is incomplete. The notice then stays, as an error does. */
       readonly isProblem?: boolean
+      /** Returns whether the screen shows the problem by now, which hides the notice. */
+      readonly isOutdated?: () => boolean
     }
   | {
       readonly kind: 'error'

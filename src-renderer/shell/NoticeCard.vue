@@ -45,7 +45,7 @@ watch(
 )
 
 watch(
-  () => shownNotices.value.find((each) => each.kind === 'error' && each.isOutdated?.()),
+  () => shownNotices.value.find((each) => each.kind !== 'undo' && each.isOutdated?.()),
   (outdated) => outdated && close(outdated),
 )
 

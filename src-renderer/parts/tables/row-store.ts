@@ -204,19 +204,28 @@ export const useRowStore = defineStore('row', () => {
     return isSet
   }
 
+  /** Like {@link replace}, but also succeeds if the row has the value already, as after an attempt without an answer. */
+  async function ensure(...[key, expected, value, expiry]: Parameters<typeof replace>): Promise<boolean> {
+    if (await replace(key, expected, value, expiry)) return true
+    const stored = (await readStoredValue(rawKey(key))).value
+    const hasValue = stored && value ? compareBytes(stored, value) === 0 : stored === value
+    if (hasValue) ownValues.set(bytesToHex(key), { value })
+    return hasValue
+  }
+
   /**
    * Undoes a write, unless the row has changed since. It deletes a row that had no value `before`.
    * @param expiresAtMs the earlier expiry, or null for none, if the write has changed it
    */
   async function revert(
     key: Uint8Array,
-    written: Uint8Array,
+    written: Uint8Array | undefined,
     before: Uint8Array | undefined,
     expiresAtMs?: number | null,
   ): Promise<'restored' | 'changed' | 'expired'> {
     if ((expiresAtMs ?? Infinity) <= nowMs.value) return 'expired'
     const expiry = expiresAtMs === null ? { timeToLiveMs: null } : { expiresAtMs }
-    return (await replace(key, written, before, expiry)) ? 'restored' : 'changed'
+    return (await ensure(key, written, before, expiry)) ? 'restored' : 'changed'
   }
 
   /** Deletes a row. The returned `putBack` undoes that, unless the row has since been written or has expired. */
@@ -253,6 +262,7 @@ export const useRowStore = defineStore('row', () => {
     see,
     reread,
     replace,
+    ensure,
     revert,
     remove,
     clear,

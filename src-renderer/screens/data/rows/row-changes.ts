@@ -4,7 +4,7 @@ import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#renderer/locales/text'
 import { keyName } from '#renderer/parts/tables/key-ranges'
-import { useRowStore, type SeenValue } from '#renderer/parts/tables/row-store'
+import { useRowStore } from '#renderer/parts/tables/row-store'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { notice, type Notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -25,6 +25,8 @@ export interface RowChange {
   readonly putBack: () => Promise<'restored' | 'rewritten' | 'expired' | 'changed'>
   readonly isAddition?: boolean
   readonly losesExpiry?: boolean
+  /** Whether the write got no answer, so that it may or may not have happened. */
+  readonly isUnconfirmed?: boolean
 }
 
 /** A row with the function that computes its new value from the stored one. */
@@ -40,6 +42,8 @@ interface UndoEntry {
   readonly before: readonly PendingRow[]
   /** Resolves to the rows that were changed. */
   readonly done: Promise<readonly RowChange[]>
+  /** Whether rows may have been changed. The user can then undo them even after discarding the rest. */
+  hasWritten?: boolean
 }
 
 /** The means with which the work of a queued change reports. */
@@ -82,8 +86,8 @@ export const missingRowError = (pair: PairView): SandboxError =>
 type DescribeFailure = (error: SerializedSandboxError) => Pick<ChangeFailure, 'retry' | 'values' | 'conflict'>
 
 const NOTICE_NAMES = {
-  deleted: { failed: 'notDeleted', partly: 'partlyDeleted' },
-  changed: { failed: 'notChanged', partly: 'partlyChanged' },
+  deleted: { failed: 'notDeleted', maybe: 'maybeDeleted', partly: 'partlyDeleted', atLeast: 'atLeastDeleted' },
+  changed: { failed: 'notChanged', maybe: 'maybeChanged', partly: 'partlyChanged', atLeast: 'atLeastChanged' },
 } as const
 
 /**
@@ -136,13 +140,15 @@ export function useRowChanges(
 
   function fail(table: ChangedTable, change: PendingChange, failure: ChangeFailure): void {
     change.failure = failure
-    if (!table.isShown())
-      table.notify({ kind: 'reason', isProblem: true, title: failure.title(), text: t('data.grid.notSaved') })
+    if (table.isShown()) return
+    // In its table, the notice would cover the change and its buttons.
+    const isOutdated = table.isShown
+    table.notify({ kind: 'reason', isProblem: true, title: failure.title(), text: t('data.grid.notSaved'), isOutdated })
   }
 
   /**
    * Shows a change of the open table at once, and queues its work.
-   * @param work returns the rows that it has changed
+   * @param work returns the rows that it has changed, or may have changed
    * @param retried the failed change that this one makes again
    */
   async function enqueue(
@@ -164,7 +170,9 @@ export function useRowChanges(
       try {
         return (changed = await work(queued))
       } finally {
-        const keys = new Set(changed.map(({ key }) => bytesToHex(key.bytes)))
+        entry.hasWritten = changed.length > 0
+        for (const { key, isUnconfirmed } of changed) if (isUnconfirmed) void rowStore.reread(key.bytes)
+        const keys = new Set(changed.flatMap(({ key, isUnconfirmed }) => (isUnconfirmed ? [] : bytesToHex(key.bytes))))
         // The work may have added rows, or have kept only those that failed.
         const allRows = [...rows, ...change.rows]
         pending.settle(
@@ -174,14 +182,19 @@ export function useRowChanges(
       }
     }
     const done = table.run(run).then((changed) => changed ?? [])
-    const entry = { pending: change, before, done }
+    const entry: UndoEntry = { pending: change, before, done }
     table.undoStack.push(entry)
     if ((await done).length > 0) changeCount.value += 1
   }
 
   /** Returns the title of a notice, which names a single row and counts several. */
   function noticeTitle(
-    name: 'deleted' | 'notDeleted' | 'changed' | 'notChanged' | 'restored' | 'notRestored',
+    name:
+      | 'deleted'
+      | 'changed'
+      | 'restored'
+      | `not${'Deleted' | 'Changed' | 'Restored'}`
+      | `maybe${'Deleted' | 'Changed'}`,
     keys: readonly KeyView[],
   ): string {
     const [firstKey] = keys
@@ -214,35 +227,49 @@ export function useRowChanges(
 
   /**
    * Changes rows, stops at the first error, and returns the changed ones. The others stay as unsaved, unless a value is
-   * invalid, which trying again would only repeat.
+   * invalid, which trying again would only repeat. Rows whose writes got no answer count as both.
+   * @param undoUnconfirmed returns the undo of a write that got no answer
    */
   async function changeRows(
     { table, undoIt, ...queued }: QueuedChange,
     kind: keyof typeof NOTICE_NAMES,
     keys: readonly KeyView[],
     changeRow: (key: KeyView) => Promise<Omit<RowChange, 'key'>>,
+    undoUnconfirmed: (key: KeyView) => Omit<RowChange, 'key'>,
     describe: DescribeFailure,
   ): Promise<readonly RowChange[]> {
     const names = NOTICE_NAMES[kind]
     const changedRows: RowChange[] = []
+    const unconfirmedRows: RowChange[] = []
     let error: SerializedSandboxError | undefined
     const changeOne = async (key: KeyView) => {
       try {
         changedRows.push({ key, ...(await changeRow(key)) })
       } catch (thrown) {
         const failure = toApiError(thrown)
+        if (failure.code === 'CLIENT_OUTCOME_UNKNOWN')
+          unconfirmedRows.push({ key, ...undoUnconfirmed(key), isUnconfirmed: true })
         // A transaction's conflict says that nothing was written, which is true only of this row.
         error ??=
           failure.code === 'CLIENT_CONFLICT' && failure.details['key'] ? conflictError(key).serialize() : failure
       }
     }
     if ((await runInBatches(keys, changeOne, () => error === undefined)) === 'closed') return []
-    if (error !== undefined && error.code !== 'INVALID_ARGUMENT') {
+    const staysUnsaved = error?.code !== 'INVALID_ARGUMENT' || unconfirmedRows.length > 0
+    if (error !== undefined && staysUnsaved) {
       const remainingKeys = new Set(keys)
       for (const { key } of changedRows) remainingKeys.delete(key)
       queued.pending.rows = queued.pending.rows.filter(({ key }) => remainingKeys.has(key))
-      queued.fail({ title: () => noticeTitle(names.failed, [...remainingKeys]), error, ...describe(error) })
-      if (changedRows.length === 0) return []
+      const unconfirmedKeys = unconfirmedRows.map(({ key }) => key)
+      for (const key of unconfirmedKeys) remainingKeys.delete(key)
+      function title(): string {
+        const first = noticeTitle(names.maybe, unconfirmedKeys)
+        const second = noticeTitle(names.failed, [...remainingKeys])
+        if (unconfirmedKeys.length === 0) return second
+        return remainingKeys.size === 0 ? first : t('data.twoResults', { first, second })
+      }
+      queued.fail({ title, error, ...describe(error) })
+      if (changedRows.length === 0) return unconfirmedRows
     } else if (error !== undefined && changedRows.length === 0) {
       const countAtError = changeCount.value
       const isOutdated = () => changeCount.value > countAtError
@@ -250,9 +277,17 @@ export function useRowChanges(
       return []
     }
     const counts = { count: formatCount(changedRows.length, locale.value), all: formatCount(keys.length, locale.value) }
-    const title = error === undefined ? noticeTitle(kind, keys) : t(`data.${names.partly}`, counts)
-    table.notify({ kind: 'undo', title, text: expiryNote(changedRows), error, undo: undoIt })
-    return changedRows
+    const partly = unconfirmedRows.length > 0 ? names.atLeast : names.partly
+    const title = error === undefined ? noticeTitle(kind, keys) : t(`data.${partly}`, counts)
+    // An unsaved change shows the error itself, and a notice with it would cover its buttons.
+    table.notify({
+      kind: 'undo',
+      title,
+      text: expiryNote(changedRows),
+      error: staysUnsaved ? undefined : error,
+      undo: undoIt,
+    })
+    return [...changedRows, ...unconfirmedRows]
   }
 
   /** Gives rows new values, and returns the changed ones. Call it in the work of {@link enqueue}. */
@@ -266,24 +301,38 @@ export function useRowChanges(
     const encodeOne = async ({ key, encode }: RowOverwrite) => void writes.set(key, await encode())
     let encoding: Promise<unknown> | undefined
     const keys = rows.map(({ key }) => key)
+    const undoOf = (key: KeyView) => ({
+      putBack: () => rowStore.revert(key.bytes, writes.get(key)?.value, writes.get(key)?.before),
+    })
     const changeOne = async (key: KeyView) => {
       const outcome = await (encoding ??= runInBatches(rows, encodeOne, () => true))
       const write = outcome === 'closed' ? undefined : writes.get(key)
-      if (write === undefined || !(await rowStore.replace(key.bytes, write.before, write.value)))
+      if (write === undefined || !(await rowStore.ensure(key.bytes, write.before, write.value)))
         throw conflictError(key)
-      return { putBack: () => rowStore.revert(key.bytes, write.value, write.before) }
+      return undoOf(key)
     }
-    return changeRows(queued, 'changed', keys, changeOne, describe)
+    return changeRows(queued, 'changed', keys, changeOne, undoOf, describe)
   }
 
   /** Takes rows from the list at once, and resolves when their deletion has ended. */
   function remove(rows: readonly PairView[]): Promise<void> {
     const seen = new Map(rows.map((row) => [row.key, rowStore.see(row)]))
     const keys = [...seen.keys()]
-    const removeOne = (key: KeyView) => rowStore.remove(key.bytes, seen.get(key) as SeenValue)
+    const values = new Map<KeyView, Uint8Array | undefined>()
+    async function removeOne(key: KeyView) {
+      const value = await seen
+        .get(key)?.()
+        .catch(() => undefined)
+      values.set(key, value)
+      return rowStore.remove(key.bytes, () => Promise.resolve(value))
+    }
+    // Without the deletion's timestamp, only the value that the user has seen can be put back.
+    const undoUnconfirmed = (key: KeyView) => ({
+      putBack: async () => (values.get(key) ? rowStore.revert(key.bytes, undefined, values.get(key)) : 'changed'),
+    })
     const deletions = keys.map((key) => ({ key, whole: null }))
     return enqueue(deletions, (queued) =>
-      changeRows(queued, 'deleted', keys, removeOne, () => {
+      changeRows(queued, 'deleted', keys, removeOne, undoUnconfirmed, () => {
         const remainingKeys = new Set(queued.pending.rows.map(({ key }) => key))
         // Rows that were not deleted return to the list.
         queued.pending.rows = []
@@ -293,7 +342,7 @@ export function useRowChanges(
   }
 
   const latestChange = (table: ChangedTable | undefined) =>
-    table?.undoStack.findLast((entry) => !entry.pending.isDiscarded)
+    table?.undoStack.findLast((entry) => !entry.pending.isDiscarded || entry.hasWritten)
 
   /** Shows the rows as they were before a change, and queues its undo. The part of it that has failed is discarded. */
   async function undo(table: ChangedTable, entry = latestChange(table)): Promise<void> {

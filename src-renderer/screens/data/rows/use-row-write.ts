@@ -73,6 +73,10 @@ export function useRowWrite(changes: RowChanges): (edit: RowWrite) => void {
     return isDeleted && expiry.timeToLiveMs === undefined && expiresAtMs > nowMs.value ? { expiresAtMs } : expiry
   }
 
+  const failedWith = (thrown: unknown, edit: RowWrite, pending: PendingChange): Outcome => ({
+    failure: { error: toApiError(thrown), retry: () => enqueue({ ...edit, isRetry: true }, pending) },
+  })
+
   /** Writes the row, and returns the change, or the conflict that prevents it. @throws API errors */
   async function write(typed: RowWrite, pending: PendingChange): Promise<Outcome> {
     const cells = remainingCells(pending)
@@ -98,10 +102,15 @@ export function useRowWrite(changes: RowChanges): (edit: RowWrite) => void {
       if (trace !== undefined) await onTrace(trace)
       return trace !== undefined
     }
-    if (isOutdated) await rowStore.reread(key.bytes)
-    else if (await send()) {
-      reportRowLosses(columns ?? [], [valuesOf(edit)])
-      return onTrace === undefined ? { change } : {}
+    try {
+      if (isOutdated) await rowStore.reread(key.bytes)
+      else if (await send()) {
+        reportRowLosses(columns ?? [], [valuesOf(edit)])
+        return onTrace === undefined ? { change } : {}
+      }
+    } catch (thrown) {
+      if (toApiError(thrown).code !== 'CLIENT_OUTCOME_UNKNOWN') throw thrown
+      return { ...failedWith(thrown, typed, pending), change: { ...change, isUnconfirmed: true } }
     }
     const present = await rowStore.readStoredValue(rawKey(key.bytes))
     // An earlier attempt can have succeeded without an answer.
@@ -145,9 +154,9 @@ export function useRowWrite(changes: RowChanges): (edit: RowWrite) => void {
     const { pair, cells, isNew, isDeleted } = edit
     const isAddition = isNew || isDeleted
     async function work({ fail, pending }: QueuedChange): Promise<readonly RowChange[]> {
-      const { change, failure } = await write(edit, pending).catch((thrown: unknown): Outcome => ({
-        failure: { error: toApiError(thrown), retry: () => enqueue({ ...edit, isRetry: true }, pending) },
-      }))
+      const { change, failure } = await write(edit, pending).catch((thrown: unknown) =>
+        failedWith(thrown, edit, pending),
+      )
       if (failure !== undefined) fail({ ...describe(edit, pending), ...failure })
       return change === undefined ? [] : [change]
     }

@@ -418,7 +418,7 @@ describe('pasting', () => {
     keyspace.addRow(1, 2n, 'theirs', 3)
     await paste('a\nb')
     expect(both()).toEqual(['a', 2, 'theirs', 3])
-    expect(notice.value).toMatchObject({ title: 'Changed 1 of 2 rows.', error: { code: 'CLIENT_CONFLICT' } })
+    expect(notice.value).toMatchObject({ title: 'Changed 1 of 2 rows.', error: undefined })
     expect(screen.get('.unsaved-change').text()).toMatch(/= b.*Save mine.*Another client has changed/s)
     await screen.get('.unsaved-change button').trigger('click')
     await flushPromises()

@@ -273,10 +273,90 @@ it('does not say that nothing was written after a paste has changed some rows', 
   const card = mount(NoticeCard, { global: { plugins: [api.plugin()] } })
   keyspace.addRow(1, 2n, 'theirs', 30)
   await paste('1\n2\n3')
-  const text = card.text()
+  const text = card.text() + screen.text()
   card.unmount()
   expect(text).toContain('Changed 2 of 3 rows')
   expect(text).not.toContain('Nothing was written')
+})
+
+describe('after writes without an answer', () => {
+  const unchanged = ['Ann 30', 'Ben 30', 'Cy 30']
+
+  /** Lets the next calls end in these ways. Later ones succeed. */
+  function endCalls(procedure: string, ...ends: Array<'answered' | 'applied' | 'lost' | 'refused'>): void {
+    const answer = api.answers.get(procedure) as (input: unknown) => unknown
+    api.answers.set(procedure, (input: unknown) => {
+      const end = ends.shift() ?? 'answered'
+      if (end === 'answered') return answer(input)
+      if (end === 'applied') answer(input)
+      const code = end === 'refused' ? 'CLIENT_TIMED_OUT' : 'CLIENT_OUTCOME_UNKNOWN'
+      throw apiError(new SandboxError(code, 'No answer.').serialize())
+    })
+  }
+  async function undo(): Promise<void> {
+    await runCommand('data.undo')
+    await flushPromises()
+  }
+
+  it('says which rows of a paste may have been changed, and undoes them, too', async () => {
+    await open()
+    endCalls('keyspace.compareAndSet', 'answered', 'applied', 'lost')
+    await paste('1\n2\n3')
+    expect(textsOf('.unsaved-change strong')).toEqual(['2 rows may have been changed'])
+    expect(notice.value?.title).toBe('Changed at least 1 of 3 rows.')
+    await undo()
+    expect([stored(), notice.value?.title]).toEqual([unchanged, 'Restored 3 rows.'])
+  })
+
+  it('completes a paste without a conflict when it is tried again, and can undo both attempts', async () => {
+    await open()
+    endCalls('keyspace.compareAndSet', 'answered', 'refused', 'applied')
+    await paste('1\n2\n3')
+    expect(textsOf('.unsaved-change strong')[0]).toMatch(
+      /^The row .+ may have been changed\. The row .+ was not changed\.$/s,
+    )
+    await click('.unsaved-change button', 'Try again')
+    expect([stored(), textsOf('.unsaved-change')]).toEqual([['Ann 1', 'Ben 2', 'Cy 3'], []])
+    await undo()
+    await undo()
+    expect(stored()).toEqual(unchanged)
+  })
+
+  it('shows the stored value when an edit is discarded, and undoes it', async () => {
+    await open()
+    endCalls('keyspace.compareAndSet', 'applied')
+    await press('7', 'Enter')
+    await click('.unsaved-change button', 'Discard')
+    expect(textsOf('[role=gridcell]')).toContain('7')
+    await undo()
+    expect(stored()).toEqual(unchanged)
+  })
+
+  it('says that a row may have been deleted, and restores it', async () => {
+    await open()
+    endCalls('keyspace.delete', 'applied')
+    await runCommand('data.delete')
+    await flushPromises()
+    expect(textsOf('.unsaved-change strong')[0]).toContain('may have been deleted')
+    await undo()
+    expect(stored()).toEqual(unchanged)
+  })
+
+  it('leaves no notice that would cover the buttons of the unsaved change', async () => {
+    await open()
+    const card = mount(NoticeCard, { global: { plugins: [api.plugin()] } })
+    endCalls('keyspace.compareAndSet', 'answered', 'applied')
+    const answer = delay('keyspace.compareAndSet')
+    await paste('1\n2')
+    await goTo(2)
+    await answer()
+    const textElsewhere = card.text()
+    await goTo(1)
+    const text = card.text()
+    card.unmount()
+    expect(textElsewhere).toContain('may have been changed')
+    expect(text).toMatch(/^Changed at least 1 of 2 rows\.\s*Undo$/)
+  })
 })
 
 it('returns the focus to the editor after "Keep editing"', async () => {

@@ -148,7 +148,7 @@ describe('commands for rows', () => {
     await press('a', { ctrlKey: true })
     await run('data.delete')
     await pressIn('Delete 4 rows')
-    expect(notice.value).toMatchObject({ title: 'Deleted 2 of 4 rows.', error: { code: 'CLIENT_TIMED_OUT' } })
+    expect(notice.value).toMatchObject({ title: 'Deleted 2 of 4 rows.', error: undefined })
     expect([ids(), selected()]).toEqual([['3', '4'], []])
     expect(screen.get('.unsaved-change').text()).toContain('No answer.')
     keyspace.addRow(1, 2n, 'theirs', null)
