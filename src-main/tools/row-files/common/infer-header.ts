@@ -40,15 +40,23 @@ export function judgeFirstRow([firstRow = [], ...rows]: ReadonlyArray<ReadonlyAr
   return hasSimilarValue || (tops.length === 1 && alike[0]?.index === 0) ? 'unclear' : 'header'
 }
 
-/** Whether a field of the first row has digits and the form of most values below it, as `A001` above `A002`, or `$5` above `$12`. */
+/** Matches a mail address, a URL, and a path from the root. */
+const ADDRESS = /^\s*(?:[^\s@]+@\S+\.\w|\w+:\/\/|\/[^\s/]+\/|[a-z]:\\)/i
+
+/**
+ * Whether a field of the first row has the form of most values below it: an address above addresses, or one with digits,
+ * as `A001` above `A002`, or `$5` above `$12`.
+ */
 export function hasFormOfData([firstRow = [], ...rows]: ReadonlyArray<ReadonlyArray<string | null>>): boolean {
   const formOf = (field: string) =>
-    field
-      .trim()
-      .replace(/\p{L}+/gu, 'a')
-      .replace(/\d+/g, '0')
+    ADDRESS.test(field)
+      ? 'address'
+      : field
+          .trim()
+          .replace(/\p{L}+/gu, 'a')
+          .replace(/\d+/g, '0')
   return firstRow.some((top, index) => {
-    if (!isPresent(top) || !/\d/.test(top)) return false
+    if (!isPresent(top) || !(/\d/.test(top) || ADDRESS.test(top))) return false
     const values = rows.map((fields) => fields[index]).filter(isPresent)
     return values.filter((value) => formOf(value) === formOf(top)).length > values.length / 2
   })

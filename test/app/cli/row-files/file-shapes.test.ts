@@ -157,6 +157,8 @@ describe('a file with two plausible readings', () => {
     ['ann,1500,2000\nbob,1200,900\n', /Line 1 .*ann,1500/, { '--header': 1, '--no-header': 2 }],
     ['fruit\tpears\nveg\tleeks\nfruit\tfigs\n', /Line 1 .*fruit/, { '--header': 2, '--no-header': 3 }],
     [`ham,hi\n${'spam,buy\n'.repeat(200)}ham,bye\n`, /Line 1 .*ham/, { '--header': 201, '--no-header': 202 }],
+    ['ann@x.org,Ann\nbob.b@y.co.uk,Bob\n', /Line 1 .*ann@/, { '--header': 1, '--no-header': 2 }],
+    ['/usr/bin/ls,https://a.org/x\n/etc/hosts,http://b.net\n', /Line 1 .*usr/, { '--header': 1, '--no-header': 2 }],
     ['A001,red\nA002,green\n', /Line 1 .*A001/, { '--header': 1, '--no-header': 2 }],
     ['ann,$5.00\nbob,$16.00\n', /Line 1 .*ann/, { '--header': 1, '--no-header': 2 }],
     ['pen,1999\nink,499\n', /Line 1 .*pen,1999/, { '--header': 1, '--no-header': 2 }],
