@@ -105,7 +105,8 @@ export class ShellSession {
       if (lineStatus === exitStatus.ok) continue
       if (this.#terminal === undefined) status = lineStatus
       // A failure skips the later lines, which may depend on this one. A `get` that finds nothing is not a failure.
-      if (lineStatus === exitStatus.notFound && typeof words !== 'number' && words[0] === 'get') continue
+      const isGet = typeof words !== 'number' && words[words[0] === 'trace' ? 1 : 0] === 'get'
+      if (lineStatus === exitStatus.notFound && isGet) continue
       if (lineStatus === exitStatus.outputClosed) this.#context.output.note('Standard output is closed.')
       if (this.#terminal === undefined) return this.#stopScript(lineStatus)
       if (this.#terminal.discardInput()) this.#context.output.note('The lines after it were not run.')
