@@ -56,14 +56,19 @@ export function formatProblem(problem: Problem, rendering: Rendering): string {
 
 const MAX_NAMED_TABLES = 10
 
-/** Returns a line that names the affected tables with their states, the worst first, unless all of them work. */
-export function affectedTablesLine({ tables }: Pick<Verdict, 'tables'>): readonly string[] {
+/** Returns a line that names the affected tables with their states, the worst first, unless all tables are known to work. */
+export function affectedTablesLine({
+  tables,
+  mayLackTables,
+}: Pick<Verdict, 'tables' | 'mayLackTables'>): readonly string[] {
   const impaired = tables.filter(({ state }) => state !== 'works')
   const named = impaired
     .slice(0, MAX_NAMED_TABLES)
     .map(({ name, state }) => `${name} (${state.replace('rows-', 'rows ')})`)
   if (impaired.length > named.length) named.push(`and ${(impaired.length - named.length).toLocaleString('en')} more`)
-  return named.length === 0 ? [] : [printableLine(`Affected tables: ${named.join(', ')}.`)]
+  const sentences = named.length === 0 ? [] : [`Affected tables: ${named.join(', ')}.`]
+  if (mayLackTables) sentences.push(`The state of ${named.length === 0 ? 'every' : 'any other'} table is unknown.`)
+  return sentences.length === 0 ? [] : [printableLine(sentences.join(' '))]
 }
 
 /** Sums up the verdict on a cluster, and names the checks that it lacks. */
