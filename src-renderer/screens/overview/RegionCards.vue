@@ -37,6 +37,11 @@ function cardOf({ tile, roles }: PictureRegion) {
     return { nodeId, role, isStale, title }
   })
   const problems = tile.concerns.map((concern) => t(`problem.${concern}.label`))
+  // The concerns can be older than what the program knows of its own stores. A silent store may only be out of reach.
+  const lacksReplica = picture.stores.some(
+    ({ nodeId, condition }) => roles.has(nodeId) && !/^(?:running|silent)$/.test(condition),
+  )
+  if (lacksReplica && problems.length === 0) problems.push(t('problem.degraded.label'))
   if (damagedStoreIds(picture).some((id) => roles.has(id))) problems.unshift(t('overview.damagedStore'))
   if (overview.differingRowIn(tile.regionId) !== undefined) problems.unshift(t('overview.rowsDiffer'))
   return {

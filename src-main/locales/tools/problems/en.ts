@@ -92,7 +92,8 @@ export const en = {
     'node-cut-off': {
       title:
         '{nodes} is running, but cut off from the coordinators | {nodes} are running, but cut off from the coordinators',
-      effect: 'Such a store gets no timestamps. Writes fail in any region that it leads and has not handed over.',
+      effect:
+        'Such a store gets no timestamps. Writes without a transaction fail in any region that it leads and has not handed over.',
       advice: 'Check the network and the firewalls between the store and the leading coordinator, in both directions.',
     },
     'node-outdated': conditions['node-outdated'],

@@ -80,7 +80,7 @@ export const zhCN: Texts<typeof en> = {
     'node-disk-hangs': conditions['node-disk-hangs'],
     'node-cut-off': {
       title: '{nodes} 仍在运行，但与 Coordinator 失去了联系',
-      effect: '这样的 Store 无法从 Coordinator 获取时间戳，仍由它担任 leader、尚未交出的 Region 无法写入。',
+      effect: '这样的 Store 无法从 Coordinator 获取时间戳，仍由它担任 leader、尚未交出的 Region 无法进行非事务写入。',
       advice: '请检查该 Store 与 Coordinator leader 之间两个方向的网络和防火墙。',
     },
     'node-outdated': conditions['node-outdated'],

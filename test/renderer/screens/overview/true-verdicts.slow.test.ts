@@ -67,7 +67,7 @@ beforeAll(() => void vi.stubGlobal('AbortController', transferableAbortControlle
 afterAll(() => void vi.unstubAllGlobals())
 
 /** Opens Overview. Returns a function that shows an overview, and reads the screen and its report. */
-async function openScreen(session: SessionView) {
+async function openScreen(session: () => SessionView) {
   const api = new FakeApi()
   let regions: RemoteOverview | undefined
   api.answers.set('inspection.remoteOverview', () => regions)
@@ -76,9 +76,9 @@ async function openScreen(session: SessionView) {
   ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
   const page = mount(OverviewScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
   onTestFinished(() => page.unmount())
-  useSessionStore(api.pinia).receive(session)
   return async (overview: JudgedOverview, newRegions: RemoteOverview | undefined) => {
     regions = newRegions ?? regions
+    useSessionStore(api.pinia).receive(session())
     useOverviewStore(api.pinia).receive(overview)
     await flushPromises()
     for (const more of page.findAll('aside button[aria-expanded=false].more')) await more.trigger('click')
@@ -96,14 +96,23 @@ async function openScreen(session: SessionView) {
     )
     for (const title of titles) expect(report).toContain(`\n- **${title}**`)
     const { problems } = overview.verdict
-    return { tables, reported, mapped, titles, report, aside: page.get('aside').text(), problems }
+    const unmarked = page
+      .findAll('.regions li')
+      .filter(
+        (card) => card.find('.stale').exists() && card.find('.problems').exists() && !card.get('.problems').text(),
+      )
+      .map((card) => card.text())
+    return { tables, reported, mapped, unmarked, titles, report, aside: page.get('aside').text(), problems }
   }
 }
 
 const readMap = async (reader: ClusterReader) => readRemoteOverview(await readRegionFacts(reader), reader.clock)
 
 /** Starts a cluster with some tables, and opens Overview twice: in the program that runs it, and over a connection. */
-async function watchCluster(seed: number, tables: Readonly<Record<string, { replicas: number; engine?: string }>>) {
+async function watchCluster(
+  seed: number,
+  tables: Readonly<Record<string, { replicas: number; engine?: string; namespace?: 'x' }>>,
+) {
   const files = { isEngineMissing: false }
   const replicated = {
     ...stagedEngine,
@@ -140,7 +149,7 @@ async function watchCluster(seed: number, tables: Readonly<Record<string, { repl
     )
   const remote = await cluster.run(connect())
 
-  async function watch({ reader, monitor }: OpenCluster, session: SessionView, check = async () => true) {
+  async function watch({ reader, monitor }: OpenCluster, session: () => SessionView, check = async () => true) {
     const show = await openScreen(session)
     const lookAfter = async (ms: number) => {
       await cluster.run(clock.sleep(ms).then(check))
@@ -150,9 +159,9 @@ async function watchCluster(seed: number, tables: Readonly<Record<string, { repl
     return { reader, lookAfter, lookAtOnce: () => show(monitor.latest()!, undefined) }
   }
 
-  async function send<Result>(table: string, request: (kv: ClusterClient['kv'], key: Uint8Array) => Promise<Result>) {
+  async function send<Result>(table: string, request: (client: ClusterClient, key: Uint8Array) => Promise<Result>) {
     const client = new ClusterClient({ ...cluster.env, channels: createChannels(), coordinators })
-    const isServed = await request(client.kv, keys.get(table)!).then(
+    const isServed = await request(client, keys.get(table)!).then(
       () => true,
       () => false,
     )
@@ -164,8 +173,11 @@ async function watchCluster(seed: number, tables: Readonly<Record<string, { repl
     cluster,
     files,
     send,
-    own: await watch(new OpenCluster(local.reader, { local }), someSession()),
-    connected: await watch(new OpenCluster(new ClusterReader(remote), { external: remote }), remoteSession(), () =>
+    own: await watch(new OpenCluster(local.reader, { local }), () => ({
+      ...someSession(),
+      nodes: cluster.host.nodes(),
+    })),
+    connected: await watch(new OpenCluster(new ClusterReader(remote), { external: remote }), remoteSession, () =>
       remote.check(),
     ),
     /** Runs `doctor` with a saved connection, which reads from the stores if it must. */
@@ -178,7 +190,18 @@ async function watchCluster(seed: number, tables: Readonly<Record<string, { repl
     async findWorking(): Promise<readonly string[]> {
       const names = Object.keys(tables)
       const answers = names.map((name) =>
-        Promise.all([send(name, (kv, key) => kv.get(key)), send(name, (kv, key) => kv.put(key, key))]),
+        Promise.all(
+          tables[name]?.namespace === 'x'
+            ? [
+                send(name, ({ transactions }, key) =>
+                  transactions.run(async (each) => {
+                    await each.get(key)
+                    await each.put(key, key)
+                  }),
+                ),
+              ]
+            : [send(name, ({ kv }, key) => kv.get(key)), send(name, ({ kv }, key) => kv.put(key, key))],
+        ),
       )
       const served = await cluster.run(Promise.all(answers))
       return names.filter((_, index) => served[index]!.every(Boolean))
@@ -214,7 +237,7 @@ describe('the affected tables', () => {
     const monitor = new HealthMonitor(reader, new AbortController().signal)
     await monitor.compare()
     const session = remoteSession({ savedAtMs: source.savedAtMs, folders: ['store-damaged'] })
-    const { tables, report, aside } = await (await openScreen(session))(monitor.latest()!, await readMap(reader))
+    const { tables, report, aside } = await (await openScreen(() => session))(monitor.latest()!, await readMap(reader))
     expect(tables).toMatchObject({ DM: 'rows missing', DX: 'rows missing' })
     expect(report).not.toContain('works')
     for (const words of [aside, report]) expect(words).toMatch(/000026\.sst is damaged.*000028\.sst is damaged/s)
@@ -243,6 +266,8 @@ const TABLES = {
   users: { replicas: 3 },
   single: { replicas: 1 },
   lonely: { replicas: 1 },
+  // Their clients bring the timestamps. Each store has one of these tables.
+  ...Object.fromEntries(STORES.map((id) => [`ledger${id}`, { replicas: 1, namespace: 'x' as const }])),
   cached: { replicas: 1, engine: 'cached' },
   mine: { replicas: 3, engine: replicatedModule.name },
   yours: { replicas: 3, engine: replicatedModule.name },
@@ -271,7 +296,7 @@ it.each(Array.from({ length: isThorough ? 8 : 2 }, (_, index) => index + 1))(
       'cut a store from the coordinators': () => isolate(pick(STORES), COORDINATORS),
       'isolate a store': () => host.isolateNode(pick(STORES)),
       'cut a coordinator': () => isolate(pick(COORDINATORS), COORDINATORS),
-      'make an Engine throw': () => send(pick(['cached', 'mine']), (kv, key) => kv.put(key, FATAL_BYTES)),
+      'make an Engine throw': () => send(pick(['cached', 'mine']), ({ kv }, key) => kv.put(key, FATAL_BYTES)),
       'restart stores without an Engine': async () => {
         files.isEngineMissing = true
         await restart(runningOf(STORES).slice(pick([0, 0, 2])))
@@ -323,11 +348,12 @@ it.each(Array.from({ length: isThorough ? 8 : 2 }, (_, index) => index + 1))(
             ...(ms > 0 && { 'the connection': await connected.lookAfter(0) }),
           })
           const working = await findWorking()
-          for (const [source, { tables, reported, mapped, problems, report }] of looks) {
+          for (const [source, { tables, reported, mapped, unmarked, problems, report }] of looks) {
             compare(source, reported, working, isLasting)
             if (!isDeepStrictEqual(tables, reported)) note(`${source} shows other tables than its report`)
             for (const table of TABLE_NAMES) if (!mapped.includes(table)) note(`the map of ${source} lacks ${table}`)
             if (source !== 'Overview') continue
+            for (const label of unmarked) note(`the map does not mark ${label}`)
             const idsOf = (kinds: RegExp) => problems.filter(({ kind }) => kinds.test(kind))
             expect(runningOf(idsOf(/^store-(offline|stopped)$/).flatMap(({ storeIds }) => storeIds)), report).toEqual(
               [],

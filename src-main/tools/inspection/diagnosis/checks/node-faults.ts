@@ -1,5 +1,6 @@
 import { groupBy } from '#base/collections'
 import { stepsFor, type ManualAction } from '#database/client/common/advice-steps'
+import { isTransactionalKey } from '#database/model/keys/store-key'
 import { MAX_FAULT_REGIONS, type NodeFaultKind } from '#database/model/node-fault'
 import { text } from '#locales/tools/problem-text'
 import type { ReportedFault } from '../../overview/overview'
@@ -107,8 +108,13 @@ function engineImpact({ storeId = 0, regionIds = [] }: ReportedFault, { known }:
   return { state: 'unknown', regionIds: suspects.map(({ entry }) => entry.id) }
 }
 
-/** Our stores report themselves that they get no timestamps. For DingoDB's, that is only inferred. */
+/**
+ * Our stores report themselves that they get no timestamps. For DingoDB's, that is only inferred. A transaction brings
+ * its own timestamps, so it may still work.
+ */
 function ledRegionsFail(storeIds: readonly number[], { known, capabilities }: Evidence): Impact[] {
-  const led = known.facts.filter(({ leaderStoreId = 0 }) => storeIds.includes(leaderStoreId))
+  const led = known.facts.filter(
+    ({ leaderStoreId = 0, entry }) => storeIds.includes(leaderStoreId) && !isTransactionalKey(entry.range.start),
+  )
   return capabilities.ownNodes ? [{ state: 'fails', regionIds: led.map(({ entry }) => entry.id) }] : []
 }
