@@ -127,8 +127,8 @@ watchEffect(() => {
 })
 
 function moveActiveRow(index: number): void {
-  followsSelection.value = false
   activeIndex.value = Math.max(0, Math.min(totalRowCount.value - 1, index))
+  followsSelection.value = isSelected(getRow(activeIndex.value))
   scrollTo(activeIndex.value)
 }
 
@@ -191,7 +191,7 @@ const ariaSort = (column: GridColumn<Row>) => {
   return sort.descending ? 'descending' : 'ascending'
 }
 
-defineExpose({ scrollTo: moveActiveRow })
+defineExpose({ scrollTo: moveActiveRow, pageSize })
 </script>
 
 <template>

@@ -1,7 +1,8 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { VectorMatch } from '#database/model/vector-row'
+import { useRovingTabindex } from '#renderer/ui/move-focus'
 import {
   formatVectorPreview,
   otherScalars,
@@ -17,6 +18,7 @@ const { rows } = defineProps<{ table: VectorTableInfo; rows: readonly VectorMatc
 const emit = defineEmits<{ choose: [id: bigint] }>()
 
 const { t, locale } = useI18n()
+useRovingTabindex(useTemplateRef<HTMLElement>('results'), 'button')
 const hasScalars = computed(() => rows.some((row) => Object.keys(otherScalars(row)).length > 0))
 /** Whether any row has a name. Without names, the first column has the ids. */
 const hasNames = computed(() => rows.some((row) => vectorNameOf(row)))
@@ -37,7 +39,7 @@ function describeRow(row: VectorMatch): string {
         <th scope="col" class="distance">{{ t('vectorData.distance') }}</th>
       </tr>
     </thead>
-    <tbody>
+    <tbody ref="results">
       <tr v-for="row in rows" :key="String(row.id)">
         <td>
           <button

@@ -21,6 +21,7 @@ import { pauseWhenHidden } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { parseVectorId } from '#tools/row-files/common/parse-vectors'
 import { useScalarEdit } from './use-scalar-edit'
+import { useVectorCursor } from './use-vector-cursor'
 import { useVectorMessages } from './use-vector-messages'
 import { parseVectorIdParam, useVectorAddress } from './vector-address'
 import { useVectorRowsStore } from './vector-rows-store'
@@ -81,6 +82,30 @@ const scalarColumns = computed(() => columns.value.slice(1, -1))
 const { cell: editedCell, ...edit } = useScalarEdit(() => table)
 const list = useTemplateRef<HTMLElement>('list')
 const focusGrid = () => list.value?.querySelector<HTMLElement>('[role=grid]')?.focus()
+const grid = useTemplateRef<{ scrollTo(index: number): void; pageSize(): number }>('grid')
+const { isWaiting, ...cursor } = useVectorCursor({
+  tableId: table.tableId,
+  startId: () => startId.value,
+  pageSize: () => grid.value?.pageSize() ?? 1,
+  reveal: (index) => grid.value?.scrollTo(index),
+})
+// A form, and the buttons of a row's details, take the focus with them when they close.
+watch(
+  () => vectorRows.formMode,
+  (mode) => mode ?? focusGrid(),
+  { flush: 'post' },
+)
+watch(selectedId, (id) => id === undefined && document.activeElement === document.body && focusGrid(), {
+  flush: 'post',
+})
+
+/** Takes keys before the grid, whose own moves leave the selection behind. */
+function onListKey(event: KeyboardEvent): void {
+  if (event.target instanceof HTMLTextAreaElement || !cursor.takeKey(event)) return
+  event.preventDefault()
+  event.stopPropagation()
+}
+
 const keyOf = (row: VectorRow, { id, title }: GridColumn<VectorRow>) =>
   id === 'name' ? (nameKeyOf(row.scalars) ?? nameKeyOf(vectorRows.rows?.find(vectorNameOf)?.scalars) ?? 'name') : title
 const isEdited = (row: VectorRow, column: GridColumn<VectorRow>) =>
@@ -97,7 +122,7 @@ function editCell(id: bigint | undefined, column: GridColumn<VectorRow> | undefi
   edit.begin(row, keyOf(row, column))
 }
 
-async function onEditorKey(event: KeyboardEvent, row: VectorRow, place: number): Promise<void> {
+function onEditorKey(event: KeyboardEvent, row: VectorRow, place: number): void {
   const { key, shiftKey } = event
   if (belongsToInputMethod(event) || !(key === 'Escape' || key === 'Tab' || (key === 'Enter' && !shiftKey))) return
   event.preventDefault()
@@ -106,7 +131,7 @@ async function onEditorKey(event: KeyboardEvent, row: VectorRow, place: number):
   else if (!edit.save()) return
   focusGrid()
   if (key === 'Tab') editCell(row.id, scalarColumns.value[place + (shiftKey ? -1 : 1)])
-  else if (key === 'Enter') await select(vectorRows.rows?.find(({ id }) => id > row.id)?.id ?? row.id)
+  else if (key === 'Enter') cursor.moveBy(1)
 }
 
 async function focusEditor({ el }: { el: unknown }): Promise<void> {
@@ -142,7 +167,7 @@ async function openRow({ id }: VectorRow): Promise<void> {
   emit('open')
 }
 
-defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
+defineExpose({ read, focus: focusGrid, lacksScalars: computed(() => vectorRows.lacksScalars) })
 </script>
 
 <template>
@@ -172,8 +197,16 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
       :title="t('vectorData.rows.noneFrom', { id: String(startId) })"
       :text="t('vectorData.rows.noneFromText')"
     />
-    <div v-else-if="vectorRows.rows" ref="list" class="list grow" @keydown.f2="editCell(selectedId, scalarColumns[0])">
+    <div
+      v-else-if="vectorRows.rows"
+      ref="list"
+      class="list grow"
+      @keydown.capture="onListKey"
+      @mousedown="cursor.stopWaiting"
+      @keydown.f2="editCell(selectedId, scalarColumns[0])"
+    >
       <DataGrid
+        ref="grid"
         :key="String(startId)"
         :rows="vectorRows.rows"
         :columns
@@ -214,6 +247,9 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
       </DataGrid>
     </div>
     <LoadingNote v-else-if="!vectorRows.listError" :text="t('data.loading')" />
+    <p v-if="isWaiting" class="small py-1" role="status">
+      {{ t('sentences', { first: t('data.grid.waiting'), second: t('data.grid.stopWaiting') }) }}
+    </p>
     <p v-if="editedCell && vectorRows.selection?.isPartial" class="small py-1">{{ t('vectorData.form.loses') }}</p>
   </template>
 </template>

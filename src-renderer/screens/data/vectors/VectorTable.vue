@@ -28,7 +28,7 @@ const session = useSessionStore()
 const vectorRows = useVectorRowsStore()
 const { view } = useDataRoute()
 const { selectedId } = useVectorAddress()
-const shown = useTemplateRef<{ read(): Promise<void>; readonly lacksScalars: boolean }>('shown')
+const shown = useTemplateRef<{ read(): Promise<void>; focus?(): void; readonly lacksScalars: boolean }>('shown')
 const lacksScalars = computed(() => shown.value?.lacksScalars === true)
 
 vectorRows.clear()
@@ -68,7 +68,7 @@ defineExpose({ read })
     <p v-else-if="session.folders && view === 'search'" class="unread quiet">{{ t('folders.needsCluster') }}</p>
     <VectorSearch v-else-if="view === 'search'" ref="shown" :table :regions />
     <VectorRows v-else ref="shown" :table :regions :can-write @open="emit('open')" />
-    <UnsavedChanges :table-id="table.tableId" />
+    <UnsavedChanges :table-id="table.tableId" @decided="shown?.focus?.()" />
   </div>
 </template>
 

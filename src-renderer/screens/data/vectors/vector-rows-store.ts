@@ -269,6 +269,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     enqueue,
     formMode,
     undo,
+    listStartId: computed(() => list.data.value?.start.from),
+    isListLoading: list.isLoading,
     listError: list.error,
     rowError: selection.error,
     loadFirstPage,

@@ -9,6 +9,7 @@ import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
 import { capabilitiesOf } from '#tools/inspection/common/cluster-kind'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
+import { pressKey } from './same-keys/keyboard'
 import { detail, table } from './some-tables'
 import { vectorIndex, vectorRows as rows } from './some-vectors'
 
@@ -271,7 +272,76 @@ describe('the rows of a vector table', () => {
   })
 })
 
+async function pressKeys(...keys: string[]): Promise<void> {
+  for (const key of keys) {
+    pressKey(key)
+    await flushPromises()
+  }
+}
+
+describe('the selection in a vector table', () => {
+  const grid = () => screen.get<HTMLElement>('[role=grid]').element
+
+  /** Lists the first two rows, and returns a function that delivers the third. */
+  async function openFirstPage(): Promise<() => Promise<unknown>> {
+    let deliver = (_page: unknown) => {}
+    const lastPage = new Promise((resolve) => (deliver = resolve))
+    api.answers.set('vectors.page', ({ from }: { from?: bigint }) =>
+      from === undefined ? { rows: rows.slice(0, 2), next: 3n } : lastPage,
+    )
+    await open('/data/1?id=1')
+    grid().focus()
+    return () => (deliver({ rows: rows.slice(2) }), flushPromises())
+  }
+
+  it('moves on from where a deleted row was', async () => {
+    answer('vectors.delete', { row: rows[1] })
+    await open('/data/1?id=2')
+    await runCommand('data.delete')
+    await flushPromises()
+    await pressKeys('ArrowUp')
+    expect(query()).toEqual({ id: '1' })
+  })
+
+  it('has the focus again after a form is cancelled', async () => {
+    await open('/data/1?id=1')
+    await runCommand('data.edit')
+    await flushPromises()
+    await pressKeys('Escape')
+    expect(document.activeElement).toBe(grid())
+  })
+
+  it.each([
+    { keys: ['ArrowDown', 'ArrowDown'], id: '3' },
+    { keys: ['Ctrl+End', 'ArrowUp'], id: '2' },
+    { keys: ['End', 'Escape'], id: '1' },
+  ])('waits for the next page after $keys', async ({ keys, id }) => {
+    const deliver = await openFirstPage()
+    await pressKeys(...keys)
+    await deliver()
+    expect(query()).toEqual({ id })
+  })
+
+  it('keeps what is typed while it waits, and changes no row', async () => {
+    const deliver = await openFirstPage()
+    await pressKeys('End', 'Ctrl+e', 'n', 'e')
+    await deliver()
+    await pressKeys('w', 'Enter')
+    expect(screen.get<HTMLTextAreaElement>('.unsaved-change textarea').element.value).toBe('new\n')
+    expect(asked['vectors.put']).toBeUndefined()
+  })
+})
+
 describe('a search', () => {
+  it('has results that the arrow keys reach, and deletes no row of the list', async () => {
+    answer('vectors.search', { ...found, rows: rows.map((row) => ({ ...row, distance: 1 })) })
+    await open('/data/1?view=search&like=1&id=1')
+    screen.get<HTMLElement>('.similar button').element.focus()
+    await pressKeys('ArrowDown')
+    expect(document.activeElement?.textContent).toBe('antiquewhite')
+    expect(await runCommand('data.delete')).toBe(false)
+  })
+
   it('says what is wrong with the numbers of a link, and follows the address', async () => {
     await open('/data/1?view=search&vector=1,x,3&count=7')
     expect(screen.get('[role=search]').text()).toContain('"x" is not a number')

@@ -449,24 +449,42 @@ async function playOnVectors(user: Random, slowness?: Random) {
     await page.run(vectors.create.mutate({ name: 'v', dimension: 12, metric: 'l2' }))
     await page.wait(6_000)
     const tableId = (await page.run(tables.jobs.query()))[0]?.tableId ?? 0
-    const ids = [1n, 2n, 3n]
+    const ids = [1n, 2n, 3n, 5n, 8n]
     const values = Array.from({ length: 12 }, (_, index) => index)
     for (const id of ids)
       await page.run(vectors.put.mutate({ tableId, id, values, scalars: { name: 'old' }, replaces: false }))
     if (slowness) page.delayMs = () => pick(slowness, [100, 900, 900])
     await page.show(`/data/${tableId}`)
     await page.until(() => all('.scalar').length > 0)
-    for (let number = 0; number < GESTURES / 2; number++) {
-      const editing = ['Ctrl+e', ...`hot ${number}`.split(''), 'Enter']
-      click(pick(user, all('.scalar')))
-      await flushPromises()
-      for (const key of pick(user, [editing, editing, ['Delete', 'Ctrl+z']])) {
+    async function press(keys: readonly string[]): Promise<void> {
+      for (const key of keys) {
         pressKey(key)
         await (slowness ? flushPromises().then(() => page.wait(30)) : page.settle())
       }
     }
+    // Two runs that share a fault agree, so the test also works out where each text belongs.
+    const names = ids.map(() => 'old')
+    const steps = { ArrowDown: 1, ArrowUp: -1, PageDown: 9, PageUp: -9, End: 9, Home: -9 }
+    let place = 0
+    for (let number = 0; number < GESTURES / 2; number++) {
+      if (number === 0 || user.chance(0.2)) click(all('.scalar')[(place = user.integer(0, ids.length - 2))])
+      await flushPromises()
+      for (const [key, step] of [pick(user, Object.entries(steps)), ['ArrowDown', 1] as const].slice(
+        user.integer(0, 1),
+      )) {
+        await press([key])
+        place = Math.max(0, Math.min(ids.length - 1, place + step))
+        expect(all('[aria-selected=true] [role=gridcell]')[0]?.textContent.trim(), key).toBe(String(ids[place]))
+      }
+      if (user.chance(0.3)) await press(['Delete', 'Ctrl+z'])
+      else {
+        await press(['Ctrl+e', ...`hot ${number}`.split(''), 'Enter'])
+        names[place] += `hot ${number}`
+      }
+    }
     await page.settle()
     const rows = await page.run(Promise.all(ids.map(async (id) => (await vectors.row.query({ tableId, id })).row)))
+    expect(rows.map((row) => row?.scalars?.['name'])).toEqual(names)
     return { rows, unsaved: unsavedText() }
   } finally {
     discardQuestion.value?.answer(true)
