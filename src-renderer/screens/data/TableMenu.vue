@@ -55,7 +55,8 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
 </script>
 
 <template>
-  <nav class="column scroll" :aria-label="t('data.tables')" @keydown="moveFocusInList">
+  <!-- A click leaves the focus here. Text that is meant for the grid must not run commands: "banana" would add a row. -->
+  <nav class="column scroll" :aria-label="t('data.tables')" data-typing @keydown="moveFocusInList">
     <template v-for="item in items" :key="item.tableId">
       <h2 v-if="item.heading" class="rigid small quiet clipped">{{ item.heading }}</h2>
       <RouterLink

@@ -4,6 +4,8 @@ import { h, KeepAlive, ref } from 'vue'
 import { bytesToHex } from '#base/bytes/hex'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
+import { allCommands } from '#renderer/services/commands/command-registry'
+import { commandOfKey } from '#renderer/services/commands/keyboard'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
@@ -67,6 +69,21 @@ describe('Data, with a table on MemEngine', () => {
     expect(screen.get('aside').text()).toContain('Only in memory, in MemEngine')
     expect(screen.get('aside').text()).not.toContain('Find it in the files')
   })
+})
+
+it.each([
+  { width: 1440, chooser: 'nav a' },
+  { width: 1000, chooser: '.title-row .menu-button' },
+])('opens no form for letters that are typed on $chooser after choosing a table', async ({ width, chooser }) => {
+  happyWindow.happyDOM.setViewport({ width })
+  await open('/data/1')
+  const target = screen.get(chooser).element
+  const commandOf = (key: string, ctrlKey = false) => {
+    const code = `Key${key.toUpperCase()}`
+    return commandOfKey({ key, code, ctrlKey, altKey: false, metaKey: false, shiftKey: false, target }, allCommands())
+      ?.id
+  }
+  expect([commandOf('n'), commandOf('e'), commandOf('i', true)]).toEqual([undefined, undefined, 'data.add'])
 })
 
 it('counts the rows of a long table instead of trusting the last report of its store', async () => {
