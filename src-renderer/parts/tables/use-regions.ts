@@ -17,8 +17,8 @@ export interface TableRegions {
   readonly detail: ComputedRef<TableDetail | undefined>
   /** Formats a region's keys, such as `g to m`. */
   readonly rangeText: (segment: KeySegment) => string
-  /** Formats a region's keys for a sentence, such as `keys from g to m`. */
-  readonly keysSentence: (segment: KeySegment) => string
+  /** Formats a region's keys for a sentence, such as `keys from g to m`. Among all keys, it names the table by default. */
+  readonly keysSentence: (segment: KeySegment, namesTable?: boolean) => string
   /** Says which store serves a region, such as `S1 leads`. */
   readonly storeSentence: (segment: KeySegment) => string
   /** Returns the store of a region's leader if it cannot be reached. */
@@ -47,13 +47,16 @@ export function useRegions(tableId: () => number | undefined): TableRegions {
     return loadedDetail !== undefined && loadedDetail.table.tableId === tableId() ? loadedDetail : undefined
   })
 
-  /** Returns the key range to show. Outside the view of one table, each bound includes its table's name. */
-  const keysOf = (segment: KeySegment) =>
-    tableId() === undefined || segment.keys === undefined
-      ? { from: formatRegionBound(segment, 'from'), to: formatRegionBound(segment, 'to') }
-      : segment.keys
-  const rangeText = (segment: KeySegment) => formatKeys(keysOf(segment), 'short')
-  const keysSentence = (segment: KeySegment) => formatKeys(keysOf(segment), 'sentence')
+  function describeKeys(segment: KeySegment, form: 'short' | 'sentence', namesTable = tableId() === undefined): string {
+    const { keys, tableName } = segment
+    if (keys !== undefined && !namesTable) return formatKeys(keys, form)
+    // All hash partitions of a table have the same bounds.
+    if (keys !== undefined && tableName !== undefined && ('hashPart' in keys || keys.within !== undefined))
+      return t('regions.title', { table: tableName, keys: formatKeys(keys, form) })
+    return formatKeys({ from: formatRegionBound(segment, 'from'), to: formatRegionBound(segment, 'to') }, form)
+  }
+  const rangeText = (segment: KeySegment) => describeKeys(segment, 'short')
+  const keysSentence = (segment: KeySegment, namesTable?: boolean) => describeKeys(segment, 'sentence', namesTable)
 
   function storeSentence({ hasRaft, leaderStoreId, storeIds }: KeySegment): string {
     const storeId = hasRaft ? leaderStoreId : storeIds[0]

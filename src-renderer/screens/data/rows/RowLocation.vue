@@ -107,7 +107,7 @@ const locationTitle = computed(() => {
             t('data.region', { region: segment.regionId })
           }}</RouterLink></strong
         >
-        <small>{{ [row.key.tableName, regions.keysSentence(segment)].filter(Boolean).join(', ') }}</small>
+        <small>{{ [row.key.tableName, regions.keysSentence(segment, false)].filter(Boolean).join(', ') }}</small>
       </li>
       <li v-if="segment">
         <strong>{{ t('data.place.stores', { count: storeIds.length }, storeIds.length) }}</strong>

@@ -86,6 +86,16 @@ it.each([
   expect([commandOf('n'), commandOf('e'), commandOf('i', true)]).toEqual([undefined, undefined, 'data.add'])
 })
 
+it('names the hash partitions among all keys as Regions does', async () => {
+  keyspace.segments = [0, 1].map((hashPart) => ({ ...segment(100 + hashPart), keys: { hashPart, hashParts: 2 } }))
+  keyspace.add(pair(100, 'ada', 'one'))
+  await open('/data/all')
+  expect(screen.findAll('.row-list .heading .keys').map((heading) => heading.text())).toEqual([
+    't1, keys in hash part 1 of 2',
+    't1, keys in hash part 2 of 2',
+  ])
+})
+
 it('counts the rows of a long table instead of trusting the last report of its store', async () => {
   keyspace.segments = [{ ...segment(100), keyCount: 4 }]
   for (let at = 0; at < 600; at++) keyspace.add(pair(100, `key${at}`, 'one'))
