@@ -80,8 +80,8 @@ it.each([
   const target = screen.get(chooser).element
   const commandOf = (key: string, ctrlKey = false) => {
     const code = `Key${key.toUpperCase()}`
-    return commandOfKey({ key, code, ctrlKey, altKey: false, metaKey: false, shiftKey: false, target }, allCommands())
-      ?.id
+    const modifiers = { ctrlKey, altKey: false, metaKey: false, shiftKey: false }
+    return commandOfKey({ key, code, ...modifiers, isComposing: false, target }, allCommands())?.id
   }
   expect([commandOf('n'), commandOf('e'), commandOf('i', true)]).toEqual([undefined, undefined, 'data.add'])
 })
