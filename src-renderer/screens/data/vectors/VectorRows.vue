@@ -8,8 +8,8 @@ import { text } from '#renderer/locales/text'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
-import { belongsToInputMethod } from '#renderer/services/commands/key-binding'
-import { onWebsite } from '#renderer/services/commands/platform'
+import { belongsToInputMethod, formatBinding } from '#renderer/services/commands/key-binding'
+import { onMac, onWebsite } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -86,6 +86,7 @@ const grid = useTemplateRef<{ scrollTo(index: number): void; pageSize(): number 
 const { isWaiting, ...cursor } = useVectorCursor({
   tableId: table.tableId,
   startId: () => startId.value,
+  canWrite: () => canWrite,
   pageSize: () => grid.value?.pageSize() ?? 1,
   reveal: (index) => grid.value?.scrollTo(index),
 })
@@ -202,7 +203,6 @@ defineExpose({ read, focus: focusGrid, lacksScalars: computed(() => vectorRows.l
       ref="list"
       class="list grow"
       @keydown.capture="onListKey"
-      @mousedown="cursor.stopWaiting"
       @keydown.f2="editCell(selectedId, scalarColumns[0])"
     >
       <DataGrid
@@ -214,7 +214,7 @@ defineExpose({ read, focus: focusGrid, lacksScalars: computed(() => vectorRows.l
         :row-key="(row) => String(row.id)"
         :selected-key="selectedId?.toString()"
         :label="t('data.view.rows')"
-        @select="select($event.id)"
+        @select="(cursor.stopWaiting(), select($event.id))"
         @open="openRow"
         @visible="prefetchRows"
       >
@@ -248,7 +248,12 @@ defineExpose({ read, focus: focusGrid, lacksScalars: computed(() => vectorRows.l
     </div>
     <LoadingNote v-else-if="!vectorRows.listError" :text="t('data.loading')" />
     <p v-if="isWaiting" class="small py-1" role="status">
-      {{ t('sentences', { first: t('data.grid.waiting'), second: t('data.grid.stopWaiting') }) }}
+      {{
+        t('sentences', {
+          first: t('data.grid.waiting'),
+          second: t('data.grid.stopWaiting', { keys: formatBinding('Mod+Home', onMac) }),
+        })
+      }}
     </p>
     <p v-if="editedCell && vectorRows.selection?.isPartial" class="small py-1">{{ t('vectorData.form.loses') }}</p>
   </template>

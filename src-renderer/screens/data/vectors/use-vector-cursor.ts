@@ -7,6 +7,7 @@ interface CursorOptions {
   readonly tableId: number
   /** The id at which the user wants the list to begin. */
   readonly startId: () => bigint | undefined
+  readonly canWrite: () => boolean
   readonly pageSize: () => number
   /** Scrolls to a row of the list. */
   readonly reveal: (index: number) => void
@@ -16,7 +17,7 @@ interface CursorOptions {
  * Moves the selection of a vector table by keyboard. A move to a row that is not listed yet waits for it, because stopping
  * at the last listed row would make the row of the next command depend on the cluster's speed.
  */
-export function useVectorCursor({ tableId, startId, pageSize, reveal }: CursorOptions) {
+export function useVectorCursor({ tableId, startId, canWrite, pageSize, reveal }: CursorOptions) {
   const vectorRows = useVectorRowsStore()
   const { selectedId, select } = useVectorAddress()
   const stray = useStrayKeys(() => tableId)
@@ -29,7 +30,7 @@ export function useVectorCursor({ tableId, startId, pageSize, reveal }: CursorOp
   /** Returns the index to which the moves lead, or undefined if they need more rows. */
   function targetIndex(): number | undefined {
     const { rows = [], nextPageId } = vectorRows
-    if (nextPageId !== undefined && cursorId.value >= nextPageId) return undefined
+    if (nextPageId !== undefined && cursorId.value >= nextPageId && steps.value[0] !== -Infinity) return undefined
     const above = rows.findLastIndex(({ id }) => id <= cursorId.value)
     let index = rows[above]?.id === cursorId.value ? above : above + 0.5
     for (const step of steps.value) {
@@ -50,7 +51,7 @@ export function useVectorCursor({ tableId, startId, pageSize, reveal }: CursorOp
   }
 
   function moveBy(step: number): void {
-    steps.value = [...steps.value, step]
+    steps.value = Number.isFinite(step) ? [...steps.value, step] : [step]
     advance()
   }
 
@@ -70,12 +71,15 @@ export function useVectorCursor({ tableId, startId, pageSize, reveal }: CursorOp
     { flush: 'post' },
   )
 
-  /** Keeps a key that was meant for the awaited row as an unsaved change, and returns whether it has. */
+  /**
+   * Keeps a key that was meant for the awaited row as an unsaved change, and returns whether it has. Escape does not end
+   * that, because it would not bring the selection back on a quick cluster.
+   */
   function keepKey({ key, ctrlKey, metaKey }: KeyboardEvent): boolean {
     const isShortcut = ctrlKey || metaKey
     if (!isShortcut && /^.$/u.test(key)) stray.add(key)
-    else if ((isShortcut ? /^[aeiz]$/i : /^(?:Enter|F2|Delete|Backspace)$/).test(key)) stray.addKey(key)
-    else if (stray.isActive.value && /^(?:Arrow|Page|Home|End|Tab)/.test(key)) stray.addKey(key)
+    else if ((isShortcut ? /^[aeiz]$/i : /^(?:Enter|F2|Delete|Backspace|Tab)$/).test(key)) stray.addKey(key)
+    else if (stray.isActive.value && /^(?:Arrow|Page|Home|End|Escape)/.test(key)) stray.addKey(key)
     else return false
     steps.value = []
     return true
@@ -83,8 +87,9 @@ export function useVectorCursor({ tableId, startId, pageSize, reveal }: CursorOp
 
   /** Handles a key of the list, and returns whether it has. */
   function takeKey(event: KeyboardEvent): boolean {
-    const lacksRow = isWaiting.value || stray.isActive.value
-    if (lacksRow && keepKey(event)) return true
+    // After Escape, no form would be open, so these keys reach the same row from anywhere.
+    if (stray.followsEscape() && /^(?:Home|End)$/.test(event.key)) stray.end()
+    if (canWrite() && (isWaiting.value || stray.isActive.value) && keepKey(event)) return true
     const page = pageSize()
     const stepsByKey: Readonly<Record<string, number>> = {
       ArrowDown: 1,
@@ -95,9 +100,8 @@ export function useVectorCursor({ tableId, startId, pageSize, reveal }: CursorOp
       Home: -Infinity,
     }
     const step = stepsByKey[event.key]
-    if (step !== undefined && !event.altKey) moveBy(step)
-    else if (lacksRow && event.key === 'Escape') stopWaiting()
-    else return false
+    if (step === undefined || event.altKey) return false
+    moveBy(step)
     return true
   }
 

@@ -284,7 +284,7 @@ describe('the selection in a vector table', () => {
 
   /** Lists the first two rows, and returns a function that delivers the third. */
   async function openFirstPage(): Promise<() => Promise<unknown>> {
-    let deliver = (_page: unknown) => {}
+    let deliver: (page: unknown) => void
     const lastPage = new Promise((resolve) => (deliver = resolve))
     api.answers.set('vectors.page', ({ from }: { from?: bigint }) =>
       from === undefined ? { rows: rows.slice(0, 2), next: 3n } : lastPage,
@@ -314,7 +314,8 @@ describe('the selection in a vector table', () => {
   it.each([
     { keys: ['ArrowDown', 'ArrowDown'], id: '3' },
     { keys: ['Ctrl+End', 'ArrowUp'], id: '2' },
-    { keys: ['End', 'Escape'], id: '1' },
+    { keys: ['End', 'Escape'], id: '3' },
+    { keys: ['End', 'x', 'Escape', 'Ctrl+Home', 'ArrowDown'], id: '2' },
   ])('waits for the next page after $keys', async ({ keys, id }) => {
     const deliver = await openFirstPage()
     await pressKeys(...keys)
@@ -326,8 +327,8 @@ describe('the selection in a vector table', () => {
     const deliver = await openFirstPage()
     await pressKeys('End', 'Ctrl+e', 'n', 'e')
     await deliver()
-    await pressKeys('w', 'Enter')
-    expect(screen.get<HTMLTextAreaElement>('.unsaved-change textarea').element.value).toBe('new\n')
+    await pressKeys('w', 'Escape', 'F2', 'x', 'Enter')
+    expect(screen.get<HTMLTextAreaElement>('.unsaved-change textarea').element.value).toBe('new\nx\n')
     expect(asked['vectors.put']).toBeUndefined()
   })
 })
