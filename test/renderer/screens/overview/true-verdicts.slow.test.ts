@@ -265,7 +265,7 @@ const TABLES = {
   orders: { replicas: 3 },
   users: { replicas: 3 },
   single: { replicas: 1 },
-  lonely: { replicas: 1 },
+  lonely: { replicas: 1, engine: 'rocks' },
   // Their clients bring the timestamps. Each store has one of these tables.
   ...Object.fromEntries(STORES.map((id) => [`ledger${id}`, { replicas: 1, namespace: 'x' as const }])),
   cached: { replicas: 1, engine: 'cached' },
