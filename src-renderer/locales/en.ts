@@ -40,6 +40,7 @@ export const en = {
   unsaved: {
     title: 'Discard your changes?',
     text: 'You have not saved them yet.',
+    inTables: 'Data has unsaved changes in {tables}.',
     discard: 'Discard',
     keep: 'Keep editing',
   },

@@ -98,6 +98,7 @@ export const zhCN: Messages = {
   unsaved: {
     title: '放弃修改？',
     text: '你的修改尚未保存。',
+    inTables: '“数据”页面中的 {tables} 有未保存的修改。',
     discard: '放弃',
     keep: '继续编辑',
   },

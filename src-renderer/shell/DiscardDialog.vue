@@ -2,10 +2,11 @@
 import { useI18n } from 'vue-i18n'
 import ActionButton from '../ui/ActionButton.vue'
 import { discardQuestion } from '../ui/fields/unsaved-input'
+import { formatList } from '../ui/format'
 import ModalDialog from '../ui/overlays/ModalDialog.vue'
 
 /** The dialog that asks for confirmation before unsaved input is discarded. */
-const { t } = useI18n()
+const { t, locale } = useI18n()
 </script>
 
 <template>
@@ -17,6 +18,9 @@ const { t } = useI18n()
     @update:open="discardQuestion?.answer(false)"
   >
     <p>{{ t('unsaved.text') }}</p>
+    <p v-if="discardQuestion.tables.length > 0">
+      {{ t('unsaved.inTables', { tables: formatList(discardQuestion.tables, locale) }) }}
+    </p>
     <template #footer>
       <ActionButton danger @click="discardQuestion?.answer(true)">{{ t('unsaved.discard') }}</ActionButton>
       <ActionButton primary @click="discardQuestion?.answer(false)">{{ t('unsaved.keep') }}</ActionButton>

@@ -11,7 +11,9 @@ import { rangeContains } from '#database/model/key-range'
 import { without, type RegionRows } from '#renderer/parts/tables/region-rows'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useTablesStore } from '#renderer/services/stores/tables-store'
 import { askBeforeLeavingCluster } from '#renderer/ui/fields/unsaved-input'
+import { tableLabel } from '#tools/inspection/common/table-label'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { TableChoice } from './data-route'
@@ -102,6 +104,7 @@ function applyRow(pair: PairView | undefined, { whole, cells, isAddition }: Pend
 export const usePendingChanges = defineStore('pendingChanges', () => {
   const session = useSessionStore()
   const rowsStore = useRowsStore()
+  const tablesStore = useTablesStore()
   const changes = shallowReactive(new Set<PendingChange>())
   /** The changes that still have something to save. The others return if the later change is undone. */
   const unsaved = computed(() =>
@@ -117,7 +120,13 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
   askBeforeLeavingCluster(
     () => unsaved.value.length > 0,
     () => changes.clear(),
+    changedTableNames,
   )
+
+  function changedTableNames(): readonly string[] {
+    const ids = new Set(unsaved.value.flatMap(({ table, rows }) => [table, ...rows.map(({ key }) => key.tableId)]))
+    return tablesStore.tables.filter(({ tableId }) => ids.has(tableId)).map(tableLabel)
+  }
 
   const byKey = computed(() =>
     groupByKey(

@@ -31,6 +31,7 @@ interface ChangeTracker {
 interface GuardedForm extends ChangeTracker {
   isInView: boolean
   readonly isLostAt: (to: RouteLocationNormalized) => boolean
+  readonly tables?: () => readonly string[]
 }
 
 const forms = new Set<GuardedForm>()
@@ -44,7 +45,11 @@ function trackChanges(getInput: () => unknown): ChangeTracker {
 }
 
 /** The pending prompt to discard unsaved input, which `shell/DiscardDialog.vue` shows. */
-export const discardQuestion = shallowRef<{ readonly answer: (isDiscarded: boolean) => void }>()
+export const discardQuestion = shallowRef<{
+  /** The names of the tables with unsaved changes, which may be out of view. */
+  readonly tables: readonly string[]
+  readonly answer: (isDiscarded: boolean) => void
+}>()
 
 /** The field in which the user last typed. The click that leads to the prompt has taken the focus from it. */
 let lastField: HTMLElement | undefined
@@ -59,6 +64,7 @@ async function mayDiscard(isLost: (form: GuardedForm) => boolean): Promise<boole
   const field = lastField
   const isDiscarded = await new Promise<boolean>((resolve) => {
     const question = {
+      tables: affectedForms.flatMap(({ tables }) => tables?.() ?? []),
       answer: (isConfirmed: boolean) => {
         // Close the dialog only if no newer prompt has replaced this one.
         if (discardQuestion.value === question) discardQuestion.value = undefined
@@ -108,9 +114,13 @@ export function askBeforeClosingPage(wouldLose: () => boolean): void {
   onScopeDispose(() => unloadChecks.delete(wouldLose))
 }
 
-/** Asks before another cluster opens or the page closes, whenever `isChanged` returns true. */
-export function askBeforeLeavingCluster(isChanged: () => boolean, discard: () => void): void {
-  const form: GuardedForm = { isInView: false, isChanged, markSaved: discard, isLostAt: () => false }
+/** Asks before another cluster opens or the page closes, whenever `isChanged` returns true. The question names the `tables`. */
+export function askBeforeLeavingCluster(
+  isChanged: () => boolean,
+  discard: () => void,
+  tables: () => readonly string[],
+): void {
+  const form: GuardedForm = { isInView: false, isChanged, markSaved: discard, isLostAt: () => false, tables }
   forms.add(form)
   onScopeDispose(() => forms.delete(form))
 }

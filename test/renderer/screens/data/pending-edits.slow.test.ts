@@ -137,11 +137,12 @@ describe('while a write waits', () => {
     expect([copied, field().element.value]).toEqual([['1'], '1'])
   })
 
-  it('asks before another cluster is opened', async () => {
+  it('asks before another cluster is opened, and names the table', async () => {
     await open()
     delay('keyspace.compareAndSet')
     await press('1', 'Enter')
     const mayDiscard = mayDiscardAll()
+    expect(discardQuestion.value?.tables).toEqual(['t1'])
     discardQuestion.value?.answer(false)
     expect(await mayDiscard).toBe(false)
   })
