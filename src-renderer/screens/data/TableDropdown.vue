@@ -7,7 +7,7 @@ import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { tableLabel } from '#tools/inspection/common/table-label'
 import { useDataRoute } from './data-route'
 
-/** The dropdown that replaces the list of tables in a narrow window. As in that list, letters run no commands. */
+/** The dropdown that replaces the list of tables in a narrow window. */
 defineProps<{ name: string }>()
 
 const { t } = useI18n()
@@ -25,5 +25,5 @@ const items = computed<MenuItem[]>(() => [
 </script>
 
 <template>
-  <DropdownMenu :label="name || t('data.tables')" :items data-typing />
+  <DropdownMenu :label="name || t('data.tables')" :items />
 </template>

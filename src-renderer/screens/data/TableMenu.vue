@@ -55,8 +55,7 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
 </script>
 
 <template>
-  <!-- A click leaves the focus here. Text that is meant for the grid must not run commands: "banana" would add a row. -->
-  <nav class="column scroll" :aria-label="t('data.tables')" data-typing @keydown="moveFocusInList">
+  <nav class="column scroll" :aria-label="t('data.tables')" @keydown="moveFocusInList">
     <template v-for="item in items" :key="item.tableId">
       <h2 v-if="item.heading" class="rigid small quiet clipped">{{ item.heading }}</h2>
       <RouterLink

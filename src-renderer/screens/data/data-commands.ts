@@ -14,7 +14,7 @@ interface DataActions {
   readonly whyReadOnly: Readonly<Ref<string | undefined>>
   readonly lacksDefinition: Readonly<Ref<boolean>>
   readonly isRowAwaited: () => boolean
-  /** Keeps the next keys as an unsaved change. Without the form that they are meant for, letters would run commands. */
+  /** Keeps the next keys as an unsaved change. Without the form that they are meant for, letters would edit a cell. */
   readonly keepKeys: () => void
   readonly selection: RowSelection
   readonly canUndo: Readonly<Ref<boolean>>
@@ -55,7 +55,7 @@ export function provideDataCommands(actions: DataActions): void {
         id: 'data.add',
         title: () => t('data.addRow'),
         group: 'edit',
-        keys: ['Mod+I', 'N'],
+        keys: ['Mod+I'],
         unavailable: refusalOfTable,
         run: () => (actions.lacksDefinition.value ? refuseAddition() : actions.add()),
       },
@@ -63,7 +63,7 @@ export function provideDataCommands(actions: DataActions): void {
         id: 'data.edit',
         title: () => t('data.edit'),
         group: 'edit',
-        keys: ['Mod+E', 'E'],
+        keys: ['Mod+E'],
         unavailable() {
           if (actions.isRowAwaited()) return refusalOfTable()
           return refusalOfRows() ?? (selectedCount() > 1 ? t('data.selectOne') : undefined)

@@ -74,12 +74,12 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
   const group = 'edit'
   provideCommands(
     [
-      { id: 'data.add', title: () => t('data.addRow'), group, keys: ['Mod+I', 'N'], run: () => openForm('add') },
+      { id: 'data.add', title: () => t('data.addRow'), group, keys: ['Mod+I'], run: () => openForm('add') },
       {
         id: 'data.edit',
         title: () => t('data.edit'),
         group,
-        keys: ['Mod+E', 'E'],
+        keys: ['Mod+E'],
         unavailable: unavailableReason,
         run: () => openForm('edit'),
       },
