@@ -98,7 +98,10 @@ const isAdding = ref(false)
 const editedRow = shallowRef<PairView>()
 const focusedColumn = ref<number>()
 const isDrawerOpen = ref(false)
-const changes = useRowChanges(() => ({ id: table.value, name: name.value }), selectRestoredRows)
+const changes = useRowChanges(
+  () => ({ id: table.value, name: name.value }),
+  (keys) => void selectRestoredRows(keys),
+)
 const writeRow = useRowWrite(changes)
 const prepareLive = useOpenOnLive()
 const { rowsToDelete, isConfirmingDelete, countToDelete, remove, removeSelected } = useRowRemoval(
@@ -208,11 +211,15 @@ function selectRows(markedRows: MarkedRows): void {
   else if (isAdding.value) void mayDiscardVisible().then((mayDiscard) => mayDiscard && showSelectedKey())
 }
 
-function selectRestoredRows(keys: readonly KeyView[]): void {
+async function selectRestoredRows(keys: readonly KeyView[]): Promise<void> {
   if (keys.length === 0) return
   // If the cursor waits in such a row, selecting it would not end the wait.
   rowsView.value?.stopWaiting()
-  void selection.select(new Set(keys.map(({ bytes }) => bytesToHex(bytes))))
+  const ids = keys.map(({ bytes }) => bytesToHex(bytes))
+  // Only the selection of a single row moves the cursor, which must not stay outside the selection.
+  await selection.select(new Set(ids.slice(0, 1)))
+  await nextTick()
+  if (ids.length > 1) await selection.select(new Set(ids))
 }
 
 async function add(): Promise<void> {

@@ -50,7 +50,7 @@ export interface ChangeFailure {
 /** A change that is not saved yet. Its fields are reactive. */
 export interface PendingChange {
   /** Its place in the order of the user's changes, which it keeps when it is made again. */
-  readonly id: number
+  id: number
   /** The list in which the user has made it. */
   readonly table: TableChoice | undefined
   rows: readonly PendingRow[]
@@ -186,6 +186,15 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
     }
   }
 
+  /** Makes a change without rows the latest one, because the user has added to it. */
+  function renew(change: PendingChange): void {
+    if (change.id !== lastId) change.id = lastId += 1
+  }
+
+  /** Whether a table has typing without a row that is newer than a change. By default, it must be the latest change of all. */
+  const hasStrayKeysAfter = (table: TableChoice | undefined, id = lastId - 1): boolean =>
+    failed.value.some((each) => each.table === table && each.id > id && each.failure?.strayText !== undefined)
+
   function discard(change: PendingChange): void {
     change.isDiscarded = true
     changes.delete(change)
@@ -202,5 +211,17 @@ export const usePendingChanges = defineStore('pendingChanges', () => {
     return shown !== undefined && shown.key !== last?.key
   }
 
-  return { regions, failed, hasBlockedAddition, rowAt, changeAt, isSaving, add, settle, discard }
+  return {
+    regions,
+    failed,
+    hasBlockedAddition,
+    rowAt,
+    changeAt,
+    isSaving,
+    add,
+    renew,
+    hasStrayKeysAfter,
+    settle,
+    discard,
+  }
 })

@@ -21,6 +21,7 @@ export function useStrayKeys(table: () => TableChoice | undefined) {
   function add(typed: string): void {
     lastKey = undefined
     const kept = isActive.value && change.value ? change.value : pending.add(table(), [])
+    pending.renew(kept)
     kept.failure = { title: () => t('data.grid.stray'), strayText: (kept.failure?.strayText ?? '') + typed }
     change.value = kept
   }

@@ -416,10 +416,7 @@ export function useRowChanges(
   /** Whether the user's latest change in the open table is typing that has found no row. */
   function endsWithStrayKeys(): boolean {
     const { id: tableId } = openTable()
-    const latestId = latestChange(tables.get(tableId))?.pending.id ?? 0
-    return pending.failed.some(
-      ({ id, table, failure }) => table === tableId && id > latestId && failure?.strayText !== undefined,
-    )
+    return pending.hasStrayKeysAfter(tableId, latestChange(tables.get(tableId))?.pending.id ?? 0)
   }
 
   return {

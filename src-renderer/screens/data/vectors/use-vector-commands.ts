@@ -5,6 +5,7 @@ import { provideCommands } from '#renderer/services/commands/command-registry'
 import { notice } from '#renderer/services/notice'
 import { mayDiscardVisible } from '#renderer/ui/fields/unsaved-input'
 import { useDataRoute } from '../data-route'
+import { usePendingChanges } from '../pending-changes'
 import { useVectorAddress } from './vector-address'
 import { useVectorRowsStore } from './vector-rows-store'
 import { vectorLabel } from './vector-text'
@@ -17,6 +18,7 @@ import { vectorLabel } from './vector-text'
 export function provideVectorCommands(tableId: number, canWrite: () => boolean, onFormOpen: () => void): void {
   const { t } = useI18n()
   const vectorRows = useVectorRowsStore()
+  const pending = usePendingChanges()
   const { view, updateQuery } = useDataRoute()
   const { select } = useVectorAddress()
 
@@ -96,7 +98,10 @@ export function provideVectorCommands(tableId: number, canWrite: () => boolean, 
         title: () => t('data.undoChange'),
         group,
         keys: ['Mod+Z'],
-        unavailable: () => (vectorRows.undo ? undefined : t('data.noChangeToUndo')),
+        unavailable() {
+          if (pending.hasStrayKeysAfter(tableId)) return t('data.grid.strayBeforeUndo')
+          return vectorRows.undo ? undefined : t('data.noChangeToUndo')
+        },
         run: async () => void (await vectorRows.undo?.()),
       },
     ],

@@ -1,6 +1,7 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
+import { useVectorRowsStore } from '#renderer/screens/data/vectors/vector-rows-store'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -321,6 +322,14 @@ describe('the selection in a vector table', () => {
     await pressKeys(...keys)
     await deliver()
     expect(query()).toEqual({ id })
+  })
+
+  it('does not undo an earlier change past kept typing', async () => {
+    await openFirstPage()
+    const undo = (useVectorRowsStore(api.pinia).undo = vi.fn(() => Promise.resolve()))
+    await pressKeys('End', 'F2', 'x')
+    await runCommand('data.undo')
+    expect(undo).not.toHaveBeenCalled()
   })
 
   it('keeps what is typed while it waits, and changes no row', async () => {

@@ -322,7 +322,8 @@ async function playFromStart(
       return rows
     }
     for (const key of keys) {
-      if (key !== PAUSE) pressKey(key)
+      if (key.includes('\n')) pasteText(key)
+      else if (key !== PAUSE) pressKey(key)
       await flushPromises()
       discardQuestion.value?.answer(true)
       await page.wait(key === PAUSE && slowness ? pauseMs : slowness ? 30 : 150)
@@ -382,7 +383,8 @@ function planAnyKeys(random: Random): string[] {
     'Enter',
   ]
   const firstEdit = [...toValue, 'ArrowDown', 'End', ...value(), 'Enter', ...pick(random, [[], ['ArrowUp']])]
-  return [PAUSE, ...firstEdit, ...round(), ...round()]
+  const undonePaste = ['p\nq\nr', 'PageDown', 'Ctrl+End', 'Ctrl+z', ...value(), 'Enter']
+  return [PAUSE, ...firstEdit, ...(random.chance(0.5) ? undonePaste : round()), ...round()]
 }
 
 it.each(seeds)('writes no value to a cell that does not get it on a quick cluster: seed %i', async (seed) => {
@@ -391,6 +393,12 @@ it.each(seeds)('writes no value to a cell that does not get it on a quick cluste
   const slow = await playFromStart(keys, seed % 2 === 0, 'late reads', 7_000)
   const wrongValues = [...slow.cellValues].filter((cell) => !quick.cellValues.has(cell) && !cell.includes('old'))
   expect(wrongValues, keys.join()).toEqual([])
+})
+
+it('does not undo an added row if typing has been kept after it', async () => {
+  const adding = ['Ctrl+i', 'z', 'Tab', 'a', 'Enter']
+  const keys = [PAUSE, ...toValue, 'Ctrl+End', 'x', ...adding, ...typeNew, 'Escape', 'Ctrl+Home', 'Ctrl+z']
+  expect((await playFromStart(keys, false, 'late reads')).changed).toEqual(['z a'])
 })
 
 it('keeps the values apart that are typed without a row, until Escape and Ctrl+Home select one', async () => {
