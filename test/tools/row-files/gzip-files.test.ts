@@ -22,7 +22,7 @@ it('reads a gzip file like the file inside it', async () => {
   expect(dialectFromFileName('a.tsv.gz')).toEqual(dialectFromFileName('a.tsv'))
 })
 
-it.each([1, 2, 3, 4, 5])('unpacks several members as Node does, wherever the chunks end: seed %i', async (seed) => {
+it.each([1, 2, 3, 4, 5])('unpacks several members as Node does, from chunks of any size: seed %i', async (seed) => {
   const random = new SeededRandom(seed)
   const members = Array.from({ length: 6 }, () => gzipSync(Buffer.alloc(random.pick([0, 5, 65_536, 200_000]), rows)))
   const file = Buffer.concat([...members, Buffer.alloc(random.integer(0, 3))])

@@ -44,7 +44,7 @@ interface CursorOptions {
   readonly gaps: () => readonly CursorGap[]
   /** Whether the list that the user has asked for is still missing. `lines` may be those of an earlier search. */
   readonly isListAwaited: () => boolean
-  /** Whether a form is open. Another selection would close it, so a waiting move goes on only afterwards. */
+  /** Whether a form is open. Another selection would close it, so a waiting move continues only afterwards. */
   readonly isFormOpen: () => boolean
   readonly marked: () => MarkedRows
   /** Returns the place of the last column that can be selected. */
