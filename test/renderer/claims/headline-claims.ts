@@ -32,7 +32,9 @@ const answered =
 const request =
   (test: (end: TrueAction['end'], said: Said) => boolean): Claim =>
   (said, truth) => {
-    const last = truth.actions.findLast(({ text }) => /^((put|delete)(-vector)?|get|get-many|search) /.test(text))
+    const last = truth.actions.findLast(({ text }) =>
+      /^(put|get|delete|insert|scan|batch|append|read|search)[ -]/.test(text),
+    )
     return last !== undefined && test(last.end, said)
   }
 
@@ -100,5 +102,6 @@ export const headlineClaims: Claims = {
   'lab.answer.refused': request((end) => end?.output === false),
   'lab.answer.read': request((end, { value }) => end?.output === value),
   'lab.answer.nothing': request((end) => isAnswer(end) && typeof end?.output !== 'string'),
+  'lab.answer.failed': request((end) => end?.error !== undefined && end.error !== 'CLIENT_OUTCOME_UNKNOWN'),
   'live.requestState.unknown': request((end) => end?.error === 'CLIENT_OUTCOME_UNKNOWN'),
 }

@@ -130,10 +130,6 @@ export const voteClaims = inLab({
   'live.linkAction.slow': ({ delay, delaysMs }) => `${String(delay)},${String(delay)}` === String(delaysMs),
   'live.linkAction.tooSlow': ({ delay, delaysMs }) =>
     (delaysMs as number[]).every((ms) => ms.toLocaleString('en') === delay && 2 * ms >= FORGOTTEN_MS),
-  'lab.answer.failed': (_said, truth) => {
-    const last = truth.actions.findLast(({ text }) => /^((put|delete)(-vector)?|get|get-many|search) /.test(text))
-    return last?.end?.error !== undefined && last.end.error !== 'CLIENT_OUTCOME_UNKNOWN'
-  },
 })
 
 /** Its log is not newer than that of the candidate. */
