@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -43,10 +43,16 @@ const sentence = computed(() =>
     rows: counted('data.rows', scan.rowsRead.value),
   }),
 )
+
+const root = useTemplateRef<HTMLElement>('root')
+// The button goes when the scan ends, and would take the focus with it.
+watch(scan.hasMore, (hasMore) => {
+  if (!hasMore && root.value?.contains(document.activeElement)) root.value.focus()
+})
 </script>
 
 <template>
-  <div class="filter-status row gap-2 at-end">
+  <div ref="root" class="filter-status row gap-2 at-end" tabindex="-1">
     <p v-if="isEdited" role="status">{{ t('data.where.notApplied') }}</p>
     <!-- A screen reader would read each number of a running scan. -->
     <p v-else role="status" :aria-busy="state === 'running'" class="numbers" :class="{ quiet: state === 'done' }">

@@ -110,6 +110,18 @@ it('shows matches while it reads, and stops and continues', async () => {
   expect([keys(), status()]).toEqual([['ada', 'eve'], 'Done: 2 matches, 3 rows read.'])
 })
 
+it('keeps the focus at its status if it ends while Stop has the focus', async () => {
+  const deliver = api.delayNextResponse('keyspace.filteredPage')
+  await open('/data/1?where=value=Ulm')
+  screen.get<HTMLElement>('.filter-status button').element.focus()
+  deliver()
+  await flushPromises()
+  expect([status(), document.activeElement]).toEqual([
+    expect.stringMatching(/^Done/),
+    screen.get('.filter-status').element,
+  ])
+})
+
 it('asks before it reads more than a million rows of a remote cluster', async () => {
   rowsPerPage = 499_500
   await open('/data/1?where=value=Ulm', remoteSession())
