@@ -1,10 +1,12 @@
 import { noBytes } from '#base/bytes/bytes'
+import { keyOfVector } from '#database/client/vectors/vector-table'
 import { hostEnv, secretsPath } from '#database/cluster/host-env'
 import { shortNodeName, nodeNameOf } from '#database/model/node-number'
 import { parseFault, injectFault } from '#tools/faults/fault-service'
 import { storeKeysOf, typedKeys } from '#tools/inspection/keys/typed-key'
 import { findLeader } from '#tools/operations/find-leader'
-import { findTableToChange } from '#tools/operations/find-table'
+import { findTableToChange, findVectorTable } from '#tools/operations/find-table'
+import { parseVectorId } from '#tools/row-files/common/parse-vectors'
 import { formatStatement, LEADER_OF } from '#tools/simulation/common/statements'
 import { defineCommand, printResult, type CommandContext } from '../command'
 import { givenCoordinators, withClient } from '../connection'
@@ -45,6 +47,9 @@ async function replaceLeader(value: string, options: ReachOptions, context: Comm
   if (!value.startsWith(LEADER_OF)) return value
   const [, name = '', key = ''] = /^(.*?)\/(.*)$/s.exec(value.slice(LEADER_OF.length)) ?? []
   return withClient(context, options, 'reads', async (client, { cluster }) => {
+    const vectors = await findVectorTable(cluster, name, undefined)
+    if (vectors !== undefined)
+      return nodeNameOf(await findLeader(client, keyOfVector(vectors, parseVectorId(key)), context.signal))
     const table = await findTableToChange(cluster, name, undefined)
     const [storeKey = noBytes] = storeKeysOf(client, { table, keys: typedKeys(table, key) })
     return nodeNameOf(await findLeader(client, storeKey, context.signal))

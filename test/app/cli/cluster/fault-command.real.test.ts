@@ -33,6 +33,13 @@ it('kills the leader of a key, and starts it again', async () => {
   expect(await run(`fault start ${leader} --json`)).toMatchObject({ stdout: `{"fault":"start ${leader}"}\n` })
 })
 
+it('finds the leader of a vector by its id', async () => {
+  await run('table create points --vector 2 --replicas 1')
+  const store = /\bS\d\b/.exec((await run('table show points')).stdout)?.[0]
+  expect(await run('fault restart leader of points/3')).toMatchObject({ status: 0, stdout: `Done: restart ${store}\n` })
+  expect(await run('fault restart leader of points/x')).toMatchObject({ status: 2 })
+})
+
 it('disconnects and reconnects stores', async () => {
   for (const store of ['S1', 'S2']) await run(`fault disconnect ${store}`)
   expect((await run('put bob Paris --table people --timeout 1500')).status).not.toBe(0)
