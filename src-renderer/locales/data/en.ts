@@ -163,7 +163,8 @@ export const en = {
     repeatChange: 'That row keeps its value. Check it, and repeat your change.',
     stray: 'Typing without a row',
     strayWhy:
-      'The rows that you meant were not in the list, so nothing was changed or deleted. To continue, click a cell, or press Esc and then {keys}. You can copy any text that you typed.',
+      'The rows that you meant were not in the list, so nothing was changed or deleted. You can copy any text that you typed.',
+    strayContinue: 'To continue, click a cell, or press Esc and then {keys}.',
     waiting: 'Waiting for rows that are not read yet.',
     stopWaiting: 'To cancel, click a cell or press {keys}.',
     strayBeforeUndo: 'Your latest typing has changed no row. To undo earlier changes, discard it below the grid.',

@@ -161,8 +161,8 @@ export const zhCN: Texts<typeof en> = {
     changedMeanwhile: '行 {key} 列出之后已被其他客户端修改。',
     repeatChange: '该行保持原值。请查看后再修改一次。',
     stray: '没有对应行的输入',
-    strayWhy:
-      '你要操作的行当时不在列表中，因此这些按键没有修改或删除任何数据。如要继续，请点击一个单元格，或先按 Esc 再按 {keys}。输入的文本都保留在这里，可以复制。',
+    strayWhy: '你要操作的行当时不在列表中，因此这些按键没有修改或删除任何数据。输入的文本都保留在这里，可以复制。',
+    strayContinue: '如要继续，请点击一个单元格，或先按 Esc 再按 {keys}。',
     waiting: '正在等待尚未读取的行。',
     stopWaiting: '如要取消，请点击一个单元格或按 {keys}。',
     strayBeforeUndo: '你最近的输入没有修改任何行。如要撤销更早的修改，请先在表格下方放弃这些输入。',

@@ -40,7 +40,7 @@ function decide(change: PendingChange, retry?: () => void): void {
 <template>
   <section v-if="failures.length > 0" class="scroll rigid stack gap-2 small" :aria-label="t('data.grid.unsaved')">
     <div
-      v-for="{ change, title, values, error, conflict, warning, strayText, retry } in failures"
+      v-for="{ change, title, values, error, conflict, warning, strayText, takesKeys, retry } in failures"
       :key="change.id"
       class="unsaved-change stack gap-2 one-column"
       role="alert"
@@ -63,7 +63,11 @@ function decide(change: PendingChange, retry?: () => void): void {
       <p v-if="warning" class="alarm">{{ warning }}</p>
       <WriteConflictNote v-if="conflict && !error" :conflict />
       <template v-if="strayText !== undefined">
-        <p class="alarm">{{ t('data.grid.strayWhy', { keys: formatBinding('Mod+Home', onMac) }) }}</p>
+        <p>{{ t('data.grid.strayWhy') }}</p>
+        <!-- The line keeps its space. Otherwise the rows could move during the click that hides it. -->
+        <p class="alarm" :style="{ visibility: takesKeys ? 'visible' : 'hidden' }">
+          {{ t('data.grid.strayContinue', { keys: formatBinding('Mod+Home', onMac) }) }}
+        </p>
         <textarea class="control mono" readonly aria-live="off" :aria-label="title" :value="strayText" />
       </template>
     </div>

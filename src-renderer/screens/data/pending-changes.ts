@@ -43,6 +43,8 @@ export interface ChangeFailure {
   readonly warning?: () => string
   /** The text that the user has typed while the cursor's row was not listed. */
   readonly strayText?: string
+  /** Whether the next keys are added to `strayText`, too. */
+  readonly takesKeys?: boolean
   /** Makes the change again. After a conflict, it overwrites the stored value. */
   readonly retry?: () => void
 }

@@ -1,4 +1,4 @@
-import { computed, shallowRef } from 'vue'
+import { computed, onScopeDispose, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableChoice } from '../data-route'
 import { usePendingChanges, type PendingChange } from '../pending-changes'
@@ -22,7 +22,8 @@ export function useStrayKeys(table: () => TableChoice | undefined) {
     lastKey = undefined
     const kept = isActive.value && change.value ? change.value : pending.add(table(), [])
     pending.renew(kept)
-    kept.failure = { title: () => t('data.grid.stray'), strayText: (kept.failure?.strayText ?? '') + typed }
+    const strayText = (kept.failure?.strayText ?? '') + typed
+    kept.failure = { title: () => t('data.grid.stray'), strayText, takesKeys: true }
     change.value = kept
   }
 
@@ -33,11 +34,18 @@ export function useStrayKeys(table: () => TableChoice | undefined) {
     lastKey = key
   }
 
+  function end(): void {
+    const kept = change.value
+    if (kept?.failure !== undefined) kept.failure = { ...kept.failure, takesKeys: false }
+    change.value = undefined
+  }
+  onScopeDispose(end)
+
   return {
     isActive,
     add,
     addKey,
     followsEscape: () => lastKey === 'Escape',
-    end: () => void (change.value = undefined),
+    end,
   }
 }

@@ -332,6 +332,15 @@ describe('the selection in a vector table', () => {
     expect(undo).not.toHaveBeenCalled()
   })
 
+  it('says how to continue only while it keeps the keys', async () => {
+    await openFirstPage()
+    await pressKeys('End', 'x')
+    const advice = screen.get('.unsaved-change .alarm')
+    expect([advice.text(), advice.isVisible()]).toEqual([expect.stringContaining('To continue'), true])
+    await pressKeys('Escape', 'Ctrl+Home')
+    expect(advice.isVisible()).toBe(false)
+  })
+
   it('keeps what is typed while it waits, and changes no row', async () => {
     const deliver = await openFirstPage()
     await pressKeys('End', 'Ctrl+e', 'n', 'e')
