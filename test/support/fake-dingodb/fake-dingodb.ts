@@ -107,7 +107,7 @@ export class FakeDingoDB {
   readonly #rawRows = new Map<number, number>()
 
   private constructor(options: FakeDingoDBOptions, data: RawEngine, noData: RawEngine) {
-    const { release = '4.0.0', coordinators = 3, stores = 3, announcedHost } = options
+    const { release = 'main-2026-09', coordinators = 3, stores = 3, announcedHost } = options
     this.clock = options.clock ?? (options.overGrpc === true ? new RealClock() : new SleepDrivenClock())
     this.data = data
     this.noData = noData

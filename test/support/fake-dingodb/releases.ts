@@ -1,8 +1,8 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { VersionInfoSchema } from '#proto/dingodb/common_pb'
 
-/** Releases of DingoDB, oldest first. */
-export const releases = ['0.7.0', '0.8.0', '0.9.0', '1.0.0', '3.0.0', '3.1.0', '4.0.0'] as const
+/** Releases of DingoDB, oldest first. The last is the main branch at 246ef45d, whose newest tag is still v4.0.0. */
+export const releases = ['0.7.0', '0.8.0', '0.9.0', '1.0.0', '3.0.0', '3.1.0', '4.0.0', 'main-2026-09'] as const
 export type Release = (typeof releases)[number]
 
 export const isBefore = (release: Release, other: Release): boolean =>
@@ -14,9 +14,10 @@ const majorVersionOf = (release: Release): string =>
 
 /** @param commits since the release */
 export function versionInfoOf(release: Release, commits = 0): MessageInitShape<typeof VersionInfoSchema> {
+  const tag = release === 'main-2026-09' ? 'v4.0.0' : `v${release}`
   return {
-    gitTagName: `v${release}`,
-    gitCommitHash: commits === 0 ? `v${release}` : `v${release}-${commits}-gabc1234`,
+    gitTagName: tag,
+    gitCommitHash: commits === 0 ? tag : `${tag}-${commits}-gabc1234`,
     majorVersion: majorVersionOf(release),
     // Personal data, which clients must not show.
     gitCommitUser: 'A Developer',
