@@ -38,9 +38,11 @@ export function compareProtocols(ours: FileRegistry, published: FileRegistry): s
     if (type.kind === 'extension' || !type.typeName.startsWith(PREFIX)) return []
     const other = published.get(type.typeName)
     if (other?.kind !== type.kind) return [`${type.typeName}: not published`]
-    const [ourMembers, publishedMembers] = [membersOf(type), membersOf(other)]
+    const ourMembers = membersOf(type)
+    const publishedMembers = membersOf(other)
     return [...new Set([...publishedMembers.keys(), ...ourMembers.keys()])].flatMap((name) => {
-      const [our, their] = [ourMembers.get(name), publishedMembers.get(name)]
+      const our = ourMembers.get(name)
+      const their = publishedMembers.get(name)
       if (our === their) return []
       if (our === undefined) return isLeftOut(other, name) ? [] : [`${type.typeName}: we lack "${their}"`]
       if (their === undefined) return name === 'sandbox' ? [] : [`${type.typeName}: "${our}" is not published`]

@@ -2,7 +2,7 @@
  * The published fields, by number, and methods that proto/dingodb leaves out on purpose. They belong to documents, DiskANN, backups,
  * tenants, watches, deleted indexes and the coordinators' own log. The program keeps such fields as bytes.
  */
-export const leftOut: Readonly<Record<string, readonly (number | string)[]>> = {
+export const leftOut: Readonly<Record<string, ReadonlyArray<number | string>>> = {
   'common.DocumentIndexStatus': [1, 2, 3, 4, 5, 6, 7, 8, 9, 10],
   'common.DocumentIndexMetrics': [1, 2, 3, 4, 5, 6],
   'common.DocumentWithId': [1, 2],
