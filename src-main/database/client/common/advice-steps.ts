@@ -1,7 +1,7 @@
 // Advice is data as well as prose, so that scripts and tests can follow it. Sentences take their commands from here.
 
 import { text } from '#locales/database/text'
-import type { CommandParameter } from '#locales/text'
+import type { CommandParameter, Text } from '#locales/text'
 
 /** The id of a store, or the `host:port` of a coordinator. */
 export type AdvisedNode = number | string
@@ -29,6 +29,14 @@ export type CommandStep =
 /** One step of the advice for a problem. */
 export type AdviceStep = CommandStep | { readonly action: ManualAction; readonly nodes: readonly AdvisedNode[] }
 
+/** The switch is for all tenants, and leaves their safe points as they are (RunUpdateGCFlag in DingoDB's client_v2/coordinator.cc). */
+const collectionCommand = (flag: 'start' | 'stop'): CommandParameter =>
+  text.command`dingodb_cli UpdateGCFlag --gc_flag ${flag}`
+
+/** The sentences that say how to stop DingoDB's garbage collection for a read, and how to start it again. */
+export const howToStopCollection = (): Text =>
+  text('conditions.stopCollection', { stop: collectionCommand('stop'), start: collectionCommand('start') })
+
 /** Returns the command line of a step. */
 export function commandOf(step: CommandStep): CommandParameter {
   switch (step.action) {
@@ -51,7 +59,7 @@ export function commandOf(step: CommandStep): CommandParameter {
     case 'allow-writes':
       return text.command`dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done`
     case 'start-gc':
-      return text.command`dingodb_cli UpdateGCSafePoint --gc_flag start`
+      return collectionCommand('start')
   }
 }
 

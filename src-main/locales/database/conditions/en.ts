@@ -28,6 +28,8 @@ export const en = {
     unknown: 'Column types, jobs and some regions may be unknown, and rows are not one snapshot.',
     connect: "For the full view, connect with a coordinator's address.",
   },
+  stopCollection:
+    'To stop garbage collection for all tenants, run "{stop}" in a folder whose file coor_list names the coordinators. Afterwards, start it again with "{start}".',
   outage: {
     hanging:
       'The coordinators cannot work, and the disk of {nodes} hangs | The coordinators cannot work, and the disks of {nodes} hang',

@@ -29,6 +29,8 @@ export const zhCN: Texts<typeof en> = {
     unknown: '列类型、任务以及部分 Region 可能未知，各行也不属于同一个快照。',
     connect: '要查看完整信息，请使用 Coordinator 的地址连接。',
   },
+  stopCollection:
+    '如需停止所有租户的垃圾回收，请在用 coor_list 文件列出 Coordinator 的目录中运行“{stop}”。完成后请用“{start}”重新开启。',
   outage: {
     hanging: 'Coordinator 无法工作，且 {nodes} 的磁盘无响应',
     noMajority: 'Coordinator 已失去多数派',

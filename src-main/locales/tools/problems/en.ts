@@ -74,7 +74,8 @@ export const en = {
     'forced-read-only': {
       title: 'The whole cluster refuses writes, because an operator has made it read-only',
       reason: 'The reason given is “{reason}”.',
-      advice: "Ask whether this is still needed. To allow writes again, use DingoDB's own tool: {command}",
+      advice:
+        "Ask whether this is still needed. To allow writes again, use DingoDB's own tool, in a folder whose file coor_list names the coordinators: {command}",
     },
     'node-diverged': conditions['node-diverged'],
     'node-damaged': {
@@ -464,8 +465,10 @@ export const en = {
         restore: 'Garbage collection is switched off while the restore “{name}” is running',
       },
       effect: 'Old versions of rows stay, so disks fill up and scans get slower.',
-      advice: "If no backup or restore is running, switch garbage collection on with DingoDB's own tool: {command}",
-      startNow: "No backup or restore is running. Switch garbage collection on with DingoDB's own tool: {command}",
+      advice:
+        "If no backup or restore is running, switch garbage collection on with DingoDB's own tool, in a folder whose file coor_list names the coordinators: {command}",
+      startNow:
+        "No backup or restore is running. Switch garbage collection on with DingoDB's own tool, in a folder whose file coor_list names the coordinators: {command}",
     },
     'safe-point-stuck': {
       title: 'Garbage collection has made no progress for more than an hour',

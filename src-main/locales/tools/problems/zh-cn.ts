@@ -63,7 +63,8 @@ export const zhCN: Texts<typeof en> = {
     'forced-read-only': {
       title: '整个集群拒绝写入，因为运维人员将其设为了只读',
       reason: '填写的原因是“{reason}”。',
-      advice: '请确认是否仍有必要。如需恢复写入，请使用 DingoDB 自带的工具：{command}',
+      advice:
+        '请确认是否仍有必要。如需恢复写入，请在用 coor_list 文件列出 Coordinator 的目录中运行 DingoDB 自带的工具：{command}',
     },
     'node-diverged': conditions['node-diverged'],
     'node-damaged': {
@@ -422,8 +423,10 @@ export const zhCN: Texts<typeof en> = {
         restore: '恢复“{name}”正在进行，垃圾回收已关闭',
       },
       effect: '行的旧版本不会被清理，磁盘会逐渐占满，扫描也会变慢。',
-      advice: '如果没有正在进行的备份或恢复，请用 DingoDB 自带的工具开启：{command}',
-      startNow: '当前没有正在进行的备份或恢复。请用 DingoDB 自带的工具开启：{command}',
+      advice:
+        '如果没有正在进行的备份或恢复，请在用 coor_list 文件列出 Coordinator 的目录中，用 DingoDB 自带的工具开启：{command}',
+      startNow:
+        '当前没有正在进行的备份或恢复。请在用 coor_list 文件列出 Coordinator 的目录中，用 DingoDB 自带的工具开启：{command}',
     },
     'safe-point-stuck': {
       title: '垃圾回收已超过一小时没有进展',
