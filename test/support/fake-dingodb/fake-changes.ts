@@ -1,5 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes, noBytes } from '#base/bytes/bytes'
+import { groupBy } from '#base/collections'
 import { rangesOverlap } from '#database/model/key-range'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import type { ServiceHandlers } from '#database/rpc/call'
@@ -9,10 +10,12 @@ import { ClusterRole, RegionType } from '#proto/dingodb/common_pb'
 import { RegionCmdType, type CoordinatorService, type RegionCmdSchema } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { FakeDingoDB } from './fake-dingodb'
+import { FAILURE_DOMAIN_GUARD, FAILURE_DOMAIN_PLACEMENT } from './fake-switches'
 import type { FakeRegion } from './regions'
+import { isBefore } from './releases'
 
-// The checks and their order follow coordinator_control_coor.cc of DingoDB 3.1.0, 4.0.0 and the main branch of April 2026. The error
-// messages are the ones that DingoDB sends.
+// The checks and their order follow coordinator_control_coor.cc of DingoDB 3.1.0, 4.0.0 and the main branch of 2026. The error
+// messages are the ones that DingoDB sends, or shorter.
 
 /** A step of a job. It waits while its store is stopped. */
 interface FakeTask {
@@ -122,7 +125,10 @@ export function createRegion(
   const count = replicas > 0 ? replicas : 3
   const candidates = cluster.stores.filter((store) => store.role === role && !store.isOffline)
   if (candidates.length < count) throw dingoError(Errno.EREGION_UNAVAILABLE, 'Not enough stores for create …')
-  const storeIds = candidates.slice(0, count).map(({ id }) => id)
+  const candidateIds = candidates.map(({ id }) => id)
+  const storeIds = (
+    isOn(cluster, FAILURE_DOMAIN_PLACEMENT) ? spreadOverHosts(cluster, candidateIds) : candidateIds
+  ).slice(0, count)
   cluster.regions.set(region.id, {
     confVersion: 1,
     version: 1,
@@ -136,6 +142,41 @@ export function createRegion(
     storeIds,
     leaderStoreId: storeIds[0] ?? 0,
   })
+}
+
+const isMainBranch = ({ coordinators }: FakeDingoDB): boolean =>
+  coordinators.every(({ release }) => !isBefore(release, 'main-2026-09'))
+
+/** Whether the leading coordinator has this switch of September 2026, and it is on. */
+const isOn = (cluster: FakeDingoDB, name: string): boolean =>
+  isMainBranch(cluster) && cluster.leaderOf('meta')?.switches.off.has(name) !== true
+
+/** Helper::FailureDomainKey: the failure domain of a store is the host that it announces. */
+const hostOf = (cluster: FakeDingoDB, storeId: number): string => cluster.store(storeId).location.host ?? ''
+
+/** CoordinatorControl::PickStoresAcrossFailureDomains: each host gets a replica before any host gets another. */
+function spreadOverHosts(cluster: FakeDingoDB, storeIds: readonly number[]): number[] {
+  const turnOf = (storeId: number): number =>
+    storeIds.filter((id) => hostOf(cluster, id) === hostOf(cluster, storeId)).indexOf(storeId)
+  return storeIds.toSorted((left, right) => turnOf(left) - turnOf(right))
+}
+
+/**
+ * CoordinatorControl::ValidateFailureDomainNoWorse and CheckFailureDomainQuota: the host with the most replicas may get
+ * another one only within its even share. A removal always passes.
+ */
+function requireSpread(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonly number[]): void {
+  if (!isOn(cluster, FAILURE_DOMAIN_GUARD)) return
+  const maxPerHost = (ids: readonly number[]): number =>
+    Math.max(...[...groupBy(ids, (id) => hostOf(cluster, id)).values()].map(({ length }) => length))
+  const { role } = cluster.store(region.leaderStoreId)
+  const onlineStores = cluster.stores.filter((store) => store.role === role && !store.isOffline)
+  const hostCount = new Set(onlineStores.map(({ id }) => hostOf(cluster, id))).size
+  const quota = Math.ceil(storeIds.length / hostCount)
+  const packed = maxPerHost(storeIds)
+  if (packed <= Math.max(quota, maxPerHost(region.storeIds))) return
+  const message = `region_id:${region.id}, ${packed} replicas in one failure domain (quota ${quota} over ${hostCount} domains)`
+  throw dingoError(Errno.ECHANGE_PEER_FAILURE_DOMAIN_WORSE, message)
 }
 
 function requireWritable({ forcedReadOnly }: FakeDingoDB): void {
@@ -170,6 +211,10 @@ function split(cluster: FakeDingoDB, region: FakeRegion, key: Uint8Array, newId:
   if (compareBytes(start, key) >= 0 || compareBytes(end, key) <= 0)
     throw dingoError(Errno.EKEY_INVALID, 'split_watershed_key is illegal')
   if (!isReady(region)) throw dingoError(Errno.ESPLIT_STATUS_ILLEGAL, 'SplitRegion split_from_region is not ready')
+  // CheckReplicaStatusForSplit: the leader must reach all followers. Earlier versions notice only an offline store.
+  const followers = region.storeIds.filter((id) => id !== region.leaderStoreId).map((id) => cluster.store(id))
+  if (isMainBranch(cluster) && followers.some((store) => store.stoppedAtMs !== undefined || !store.reachesPeers))
+    throw dingoError(Errno.ESPLIT_STATUS_ILLEGAL, `split_from_region:${region.id} is not REPLICA_NORMAL`)
   if (hasOfflineStore(cluster, region))
     throw dingoError(Errno.ESPLIT_STATUS_ILLEGAL, 'check region all peer online failed')
   requireWritable(cluster)
@@ -239,6 +284,7 @@ function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonl
   const store = cluster.stores.find(({ id }) => id === storeId)
   if (store === undefined) throw dingoError(Errno.EINTERNAL, 'store_map_.Get failed')
   if (added.length > 0 && store.isOffline) throw dingoError(Errno.EINTERNAL, 'store state is not STORE_NORMAL')
+  requireSpread(cluster, region, storeIds)
   // After a split or merge, DingoDB answers without an error and without a job until each store has reported its replica.
   const isReported = region.storeIds.every((peerId) =>
     cluster.store(peerId).reportedReplicas.some(({ id }) => id === region.id),
