@@ -267,6 +267,8 @@ function statusOfCode({ code, details }: SandboxError): number {
     case 'INVALID_ARGUMENT':
       return exitStatus.usage
     case 'CLIENT_NOT_FOUND':
+      // A script must not take a table for dropped because the list of tables could not be read.
+      return details['mayExist'] === true ? exitStatus.failed : exitStatus.notFound
     case 'CLIENT_NO_REGION':
     case 'NODE_NOT_FOUND':
       return exitStatus.notFound

@@ -7,7 +7,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { MetaService, TsoOpType, type TsoResponse } from '#proto/dingodb/meta_pb'
 import type { TimestampProvider } from '../engine/engine'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
-import { dingoError, errnoOf } from '../rpc/errors/dingo-error'
+import { dingoError, errnoName, errnoOf } from '../rpc/errors/dingo-error'
 import { lastTimestampOf } from '../rpc/messages/timestamps'
 import { SharedTimestampCalls } from '../rpc/shared-timestamp-calls'
 import type { CoordinatorCalls } from './store-node-options'
@@ -260,7 +260,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
       ? text('storeErrors.stopping')
       : failure === undefined
         ? text('storeErrors.lowTimestamps', { timestamp: String(afterTs) })
-        : [...(errno === undefined ? [] : [`${Errno[errno]}:`]), SandboxError.from(failure).fullText]
+        : [...(errno === undefined ? [] : [`${errnoName(errno)}:`]), SandboxError.from(failure).fullText]
     return dingoError(Errno.ETSO_NOT_AVAILABLE, text('storeErrors.noTimestamp', { time: TIMEOUT_MS, reason }), {
       advice: text('advice.soon'),
       cause: failure,

@@ -111,14 +111,20 @@ async function matchTables(...[cluster, name, schema]: TableQuery) {
     ...(similar.length > 0 ? [] : all.filter((table) => table.tenant !== undefined && endsWithName(table, wanted))),
     ...catalogue.vectorTables.filter((table) => table.name.toUpperCase() === name.toUpperCase()),
   ]
-  const advice =
-    suggestions.length > 0
-      ? text('operations.didYouMean', { names: suggestions.map(shortName).join(' or ') })
-      : catalogue.sqlError && text('operations.unreadSqlTables', { reason: catalogue.sqlError.fullText })
+  const hints = [
+    ...(catalogue.sqlError ? [text('operations.unreadSqlTables', { reason: catalogue.sqlError.fullText })] : []),
+    ...(suggestions.length > 0
+      ? [text('operations.didYouMean', { names: suggestions.map(shortName).join(' or ') })]
+      : []),
+  ]
+  const advice = hints.length > 1 ? hints : hints[0]
   const missing = new SandboxError(
     'CLIENT_NOT_FOUND',
     text(cluster.client.outage ? 'operations.noTableOnStores' : 'operations.noTable', { table: wanted }),
-    { advice, details: { table: name, ...(schema !== undefined && { schema }) } },
+    {
+      advice,
+      details: { table: name, ...(schema !== undefined && { schema }), ...(catalogue.sqlError && { mayExist: true }) },
+    },
   )
   const toRead = exact ?? (similar.length === 1 ? similar.find(isOfSqlLayer) : undefined)
   return { exact, toRead, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }

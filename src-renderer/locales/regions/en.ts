@@ -295,7 +295,7 @@ export const en = {
     notSame: 'not the same on all stores',
     none: 'This store does not show the bytes of its record.',
     missing: '{store} has no replica of this region.',
-    silent: '{store} does not answer, so its record cannot be read.',
+    silent: '{store} has not returned its record.',
     changes: 'How it changed on {store}',
     onlyLatest: 'Each change of state overwrites the record, and adds 1 to its record epoch.',
     steps: '{store} has logged {count} step | {store} has logged {count} steps',

@@ -289,7 +289,7 @@ export const zhCN: Texts<typeof en> = {
     notSame: '各 Store 上不完全相同',
     none: '该 Store 不提供记录的字节。',
     missing: '{store} 上没有该 Region 的副本。',
-    silent: '{store} 没有应答，无法读取它的记录。',
+    silent: '{store} 没有返回它的记录。',
     changes: '在 {store} 上的变化',
     onlyLatest: '状态每变化一次，记录就被覆盖一次，记录 epoch 加 1。',
     steps: '{store} 记下的 {count} 个步骤',

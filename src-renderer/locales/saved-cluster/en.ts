@@ -14,7 +14,7 @@ export const en = {
   incomplete: 'The file is saved, but incomplete',
   missing: {
     stores:
-      '{Store stores} did not answer, so what it knows about its replicas is missing. | {Stores stores} did not answer, so what they know about their replicas is missing.',
+      '{Store stores} could not be read, so what it knows about its replicas is missing. | {Stores stores} could not be read, so what they know about their replicas is missing.',
     rows: 'The rows of {count} region could not be read. | The rows of {count} regions could not be read.',
     sqlTables: 'The list of SQL tables could not be read.',
   },

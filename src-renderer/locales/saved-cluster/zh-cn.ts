@@ -14,7 +14,7 @@ export const zhCN: Texts<typeof en> = {
   saving: '正在读取集群……',
   incomplete: '文件已保存，但不完整',
   missing: {
-    stores: '{Store stores} 没有应答，缺少它所知道的副本信息。',
+    stores: '未能读取 {Store stores}，缺少它所知道的副本信息。',
     rows: '有 {count} 个 Region 的行未能读取。',
     sqlTables: '未能读取 SQL 表的列表。',
   },

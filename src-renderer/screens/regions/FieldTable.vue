@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
-import { isReplicaMissing } from '#tools/inspection/regions/common/region-metadata'
+import { isReplicaMissing, isReplicaSilent } from '#tools/inspection/regions/common/region-metadata'
 import type { ReplicaView } from '#tools/inspection/regions/region-detail'
 import type { FieldRow } from './field-row'
 
@@ -38,7 +38,7 @@ const haveAllResponded = computed(() => replicas.every(({ fields }) => fields !=
               <small v-if="isReplicaMissing(replica)" class="small alarm">{{
                 t('problem.missing-replica.label')
               }}</small>
-              <span v-else-if="replica.fields === undefined" class="unseen">{{ t('regions.replica.silent') }}</span>
+              <span v-else-if="isReplicaSilent(replica)" class="unseen">{{ t('regions.replica.silent') }}</span>
               <Crown
                 v-else-if="replica.storeId === leaderStoreId"
                 class="quiet"

@@ -36,7 +36,7 @@ it('says that boundaries are keys, saves no rows unless asked for, and names wha
   expect(api.calls).toEqual([{ procedure: 'savedClusters.save', input: { hideKeys: false, keysPerRegion: 0 } }])
   expect(download).toHaveBeenCalledOnce()
   expect(notice.value).toMatchObject({
-    text: 'Store 20003 did not answer, so what it knows about its replicas is missing. The rows of 2 regions could not be read.',
+    text: 'Store 20003 could not be read, so what it knows about its replicas is missing. The rows of 2 regions could not be read.',
   })
 })
 

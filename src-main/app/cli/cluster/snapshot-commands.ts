@@ -98,7 +98,7 @@ const diffCommand = defineCommand({
 
 function describeMissingParts({ storeIds, regionIds, sqlTables }: MissingParts, nodes: NodeNames): readonly string[] {
   return [
-    ...storeIds.map((id) => `${nodes.subject(id)} did not answer: what it knows about its replicas is missing.`),
+    ...storeIds.map((id) => `${nodes.subject(id)} could not be read: what it knows about its replicas is missing.`),
     ...(regionIds.length > 0 ? [`The rows of ${pluralize(regionIds.length, 'region')} could not be read.`] : []),
     ...(sqlTables ? ['The list of SQL tables could not be read.'] : []),
   ]

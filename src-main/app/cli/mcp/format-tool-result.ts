@@ -3,9 +3,8 @@ import type { ErrorCode } from '#base/errors/error-codes'
 import { errorMessage, SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { outageOf } from '#database/client/common/coordinator-outage'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
+import { errnoName, errnoOf } from '#database/rpc/errors/dingo-error'
 import { hiddenKeys, render, type Rendering } from '#locales/text'
-import { Errno } from '#proto/dingodb/error_pb'
 import { LINK_SCHEME } from '#tools/lab/common/links'
 import type { McpTool, ToolResult } from './mcp-tool'
 
@@ -77,7 +76,7 @@ export function formatClusterError(thrown: unknown, showsRows: boolean, renderin
   if (isUsageError(error) || isFileError || isCoordinatorError || keylessCodes.has(code))
     return `${code}: ${sanitizeLine(render(error.fullText, { ...rendering, ...hiddenKeys }))}`
   const errno = errnoOf(error)
-  return `${code}${errno === undefined ? '' : ` ${Errno[errno]}`} (its message is hidden without --rows)`
+  return `${code}${errno === undefined ? '' : ` ${errnoName(errno)}`} (its message is hidden without --rows)`
 }
 
 /** Returns a link that opens an address such as `/regions/1055` in the desktop window. */

@@ -296,7 +296,7 @@ function replicaProblem(
 ): string | undefined {
   const store = nodes.subject(storeId)
   if (error !== undefined) {
-    return `${store} gave no answer: ${formatClusterError(SandboxError.deserialize(error), showsRows, { nodes })}`
+    return `${store} ${error.code === 'DINGODB_ERROR' ? 'answered with an error' : 'gave no answer'}: ${formatClusterError(SandboxError.deserialize(error), showsRows, { nodes })}`
   }
   if (fields === undefined) return `${store} does not have its replica.`
   const committedIndex = maxOf(replicas.map((replica) => replica.raft?.committedIndex ?? 0))

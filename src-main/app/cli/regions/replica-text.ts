@@ -35,7 +35,7 @@ export function replicasText(detail: RegionDetail, nodeNames: NodeNames, width: 
   const { headline, reason, fields, stores } = metadata
   const hasDifference = fields.some(({ coordinator, stores }) => [coordinator, ...stores].some((cell) => cell?.differs))
   const errors = detail.replicas.flatMap(({ storeId, error }, replicaIndex) =>
-    error !== undefined && stores[replicaIndex]?.answer === 'silent'
+    error !== undefined && stores[replicaIndex]?.answer !== 'missing'
       ? `${nodeNames.short(storeId)}: ${printableLine(nodeNames.messageOf(error))}`
       : [],
   )
@@ -56,7 +56,7 @@ export function replicasText(detail: RegionDetail, nodeNames: NodeNames, width: 
 }
 
 const stateText = ({ state, answer }: MetadataStore): string =>
-  state ?? (answer === 'missing' ? 'no replica' : 'no answer')
+  state ?? (answer === 'missing' ? 'no replica' : answer === 'failed' ? 'error' : 'no answer')
 
 const cellText = (cell: MetadataCell | undefined): string =>
   cell === undefined ? '-' : `${english(cell.value)}${cell.differs ? ' *' : ''}`

@@ -32,6 +32,8 @@ export async function checkNode(
     return isSameStore(store, identity) ? undefined : createProblem('other-node')
   } catch (thrown) {
     const error = SandboxError.from(thrown)
+    // A node has answered, so its address works.
+    if (error.code === 'DINGODB_ERROR') return undefined
     if (error.details['failure'] === 'local-address') return createProblem('local-address')
     // Something answers that is not a node of DingoDB.
     if (error.code === 'RPC_FAILED' || error.details['failure'] === 'other-protocol') return createProblem('other-node')

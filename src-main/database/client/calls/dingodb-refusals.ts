@@ -17,7 +17,7 @@ const explanations: ReadonlyArray<readonly [pattern: RegExp, explanation: Text, 
   [/vector index (version|epoch) is not equal|snapshot_epoch_version\(\)/, text('regionErrors.refused.tooSoon')],
   [/^(store|new_leader_store_id) state is not/, text('regionErrors.refused.storeOffline')],
   [
-    /region.* is not ready|all peer online failed|region state is not normal|not REGION_ONLINE|leader_store_id\S* (==|is) 0/,
+    /region.* is not ready|all peer online failed|region state is not normal|not REGION_ONLINE|not REPLICA_NORMAL|leader_store_id\S* (==|is) 0/,
     text('regionErrors.refused.notReady'),
   ],
   [

@@ -58,6 +58,9 @@ export function errnoOf(thrown: unknown): Errno | undefined {
   return typeof errno === 'number' ? (errno as Errno) : undefined
 }
 
+/** Returns the name of an error number, or its digits if only a newer DingoDB has it. */
+export const errnoName = (errno: Errno): string => Errno[errno] ?? String(errno)
+
 /** Whether an error says that the node lacks the called method, because it has another role or is an older release. */
 export function isUnknownMethod(thrown: unknown): boolean {
   if (errnoOf(thrown) === Errno.ENOT_SUPPORT) return true
@@ -92,17 +95,31 @@ const MAX_MESSAGE_LENGTH = 20_000
 export function fromErrorMessage(error: ErrorMessage): SandboxError {
   const message = error.errmsg === '' ? undefined : truncateMessage(error.errmsg)
   const localized = parseLocalizedError(error.sandbox)
+  const ownText = readSentences(localized.text)
+  const explanation = ownText === undefined ? explainErrno(error.errcode, message) : undefined
   const description =
-    readSentences(localized.text) ??
-    message ??
-    text('nodeErrors.onlyErrno', { errno: Errno[error.errcode] ?? error.errcode })
+    ownText ?? explanation?.text ?? message ?? text('nodeErrors.onlyErrno', { errno: errnoName(error.errcode) })
   return dingoError(error.errcode, description, {
-    message,
-    advice: readSentences(localized.advice),
+    message: explanation === undefined ? message : undefined,
+    advice: explanation?.advice ?? readSentences(localized.advice),
     leaderLocation: error.leaderLocation,
     storeRegionInfo: error.storeRegionInfo,
     storeId: error.storeId === 0n ? undefined : Number(error.storeId),
   })
+}
+
+/** The error numbers that have a single cause, but whose message in DingoDB does not say what to do. */
+const EXPLAINED_ERRNOS = ['ECHANGE_PEER_FAILURE_DOMAIN_WORSE', 'EREGION_NOT_ORPHAN', 'ETXN_LT_GC_SAFE_POINT'] as const
+
+/** Words an error with one of these numbers, or with an unknown one. The text quotes the node's message. */
+function explainErrno(
+  errno: Errno,
+  message: string | undefined,
+): { readonly text: Sentences; readonly advice?: Sentences } | undefined {
+  const quote = message === undefined ? [] : [text('nodeErrors.nodeSays', { message })]
+  if (!(errno in Errno)) return { text: [text('nodeErrors.unknownErrno', { errno: errnoName(errno) }), ...quote] }
+  const name = EXPLAINED_ERRNOS.find((each) => Errno[each] === errno)
+  return name && { text: [text(`nodeErrors.${name}.what`), ...quote], advice: text(`nodeErrors.${name}.advice`) }
 }
 
 /** The errors of many regions are kept together. The text is copied, because a slice would retain the whole message. */

@@ -72,6 +72,21 @@ export const en = {
     'To allow others, add "{permission}" to "remoteAccess" in its configuration, or start its cluster with --remote-access {permission}',
   unknownReason: 'unknown reason',
   onlyErrno: 'The node returned the error {errno}.',
+  unknownErrno: 'The node returned the error {errno}, which this program does not know.',
+  nodeSays: 'Its message: “{message}”.',
+  ECHANGE_PEER_FAILURE_DOMAIN_WORSE: {
+    what: 'The coordinators refuse the new replica, because too many replicas of the region would be on one host.',
+    advice:
+      'Choose a store on a host that has fewer of them. To move a replica within its host, move it to another host first.',
+  },
+  EREGION_NOT_ORPHAN: {
+    what: 'The coordinators refuse to forget the region, because a store may still have a replica of it.',
+    advice: 'To delete the region with its rows, call DropRegion instead.',
+  },
+  ETXN_LT_GC_SAFE_POINT: {
+    what: 'The store refuses the timestamp, because the safe point of garbage collection has reached it.',
+    advice: 'Start again, which takes a newer timestamp. If the work needs longer, keep old versions for longer.',
+  },
   tooLarge: {
     request:
       'The request of {method} has {bytes} bytes, but the limit is {max}: request less data, or raise the limit on both sides.',

@@ -70,6 +70,20 @@ export const zhCN: Texts<typeof en> = {
     '如需允许其他机器，请在其配置的“remoteAccess”中加入“{permission}”，或用 --remote-access {permission} 启动集群',
   unknownReason: '原因未知',
   onlyErrno: '节点返回了错误 {errno}。',
+  unknownErrno: '节点返回了本程序不认识的错误 {errno}。',
+  nodeSays: '节点的消息：“{message}”。',
+  ECHANGE_PEER_FAILURE_DOMAIN_WORSE: {
+    what: 'Coordinator 拒绝了新副本，因为该 Region 会有过多副本位于同一台主机。',
+    advice: '请选择副本较少的主机上的 Store。如需在同一台主机内迁移副本，请先把它迁到另一台主机。',
+  },
+  EREGION_NOT_ORPHAN: {
+    what: 'Coordinator 拒绝清除该 Region 的记录，因为某个 Store 上可能还有它的副本。',
+    advice: '如需删除该 Region 及其中的行，请改为调用 DropRegion。',
+  },
+  ETXN_LT_GC_SAFE_POINT: {
+    what: 'Store 拒绝了该时间戳，因为垃圾回收的安全点已到达或超过它。',
+    advice: '请重新开始，以使用更新的时间戳。如果操作需要更长时间，请延长旧版本的保留时间。',
+  },
   tooLarge: {
     request: '{method} 的请求有 {bytes} 字节，但上限是 {max}：请减少请求的数据，或在两端提高上限。',
     response: '{method} 的响应有 {bytes} 字节，但上限是 {max}：请减少请求的数据，或在两端提高上限。',

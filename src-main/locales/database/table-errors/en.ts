@@ -36,7 +36,7 @@ export const en = {
   secretVersions: 'The versions of {key} cannot be read: the store would write the passwords in them to its log.',
   rowExpired: 'The row has expired, so it was not written.',
   cannotExpire: 'Rows of transactions cannot expire.',
-  noDefinition: 'The columns of {schema}.{table} cannot be read, because the nodes with its definition do not answer.',
+  noDefinition: 'The columns of {schema}.{table} cannot be read, because no node has returned its definition.',
   ofSqlLayer: "DingoDB's SQL layer manages the table {schema}.{table}.",
   ofTenant:
     'The table {schema}.{table} belongs to the tenant {tenant}. This program changes only tables of the default tenant.',

@@ -36,7 +36,7 @@ export const zhCN: Texts<typeof en> = {
   secretVersions: '不能读取 {key} 的各个版本：Store 会把其中的密码写入日志。',
   rowExpired: '该行已过期，因此没有写入。',
   cannotExpire: '事务的行不能设置过期时间。',
-  noDefinition: '无法读取 {schema}.{table} 的列，因为保存其定义的节点没有应答。',
+  noDefinition: '无法读取 {schema}.{table} 的列，因为没有节点返回它的定义。',
   ofSqlLayer: '表 {schema}.{table} 由 DingoDB 的 SQL 层管理。',
   ofTenant: '表 {schema}.{table} 属于租户 {tenant}。本程序只更改默认租户的表。',
   schemaOfTenant: '默认租户没有 schema {schema}。本程序只在默认租户的 schema 中创建表。',

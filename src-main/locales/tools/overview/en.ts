@@ -12,7 +12,7 @@ export const en = {
     unreadableTables: 'Some entries in the list of tables are unreadable.',
     noReplicaState: '{Store store} lists region {region}, but has not returned its state.',
     uncounted:
-      'The vectors of {count} region were not counted: it is busy, very large or being rebuilt, or its leader did not answer. | The vectors of {count} regions were not counted: they are busy, very large or being rebuilt, or their leaders did not answer.',
+      'The vectors of {count} region were not counted: it is busy, very large or being rebuilt, or a call to its leader has failed. | The vectors of {count} regions were not counted: they are busy, very large or being rebuilt, or calls to their leaders have failed.',
     tooManyLocks: 'The cluster has more locks or regions than one search reads.',
   },
   hour: {

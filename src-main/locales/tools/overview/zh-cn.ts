@@ -14,7 +14,7 @@ export const zhCN: Texts<typeof en> = {
     noDiskReport: '{Store store} 尚未报告磁盘空间。',
     unreadableTables: '表清单中的部分条目无法读取。',
     noReplicaState: '{Store store} 列出了 Region {region}，但没有返回它的状态。',
-    uncounted: '有 {count} 个 Region 的向量未计数：它们繁忙、非常大、正在重建，或其 leader 没有应答。',
+    uncounted: '有 {count} 个 Region 的向量未计数：它们繁忙、非常大、正在重建，或对其 leader 的调用失败。',
     tooManyLocks: '集群中的锁或 Region 太多，一次搜索无法读完。',
   },
   hour: {

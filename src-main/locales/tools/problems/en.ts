@@ -517,11 +517,11 @@ export const en = {
     },
     'store-not-compared': {
       title:
-        '{count} store stopped answering during the comparison | {count} stores stopped answering during the comparison',
+        '{count} store could not be read during the comparison | {count} stores could not be read during the comparison',
       effect: 'Not all replicas were compared.',
       advice: 'Try again when the store is less busy, and check its log.',
       named:
-        '{Store stores} stopped answering during the comparison | {Stores stores} stopped answering during the comparison',
+        '{Store stores} could not be read during the comparison | {Stores stores} could not be read during the comparison',
     },
     'coordinator-not-reached': {
       title: '{count} coordinator cannot be reached from here | {count} coordinators cannot be reached from here',
@@ -537,7 +537,7 @@ export const en = {
     'tables-unreadable': {
       title: "The SQL layer's list of tables could not be read completely",
       effect: 'Keys without a region may have been missed.',
-      advice: 'Make sure that the stores with this list can be reached.',
+      advice: 'Look for the cause in the error, and in the logs of the stores that have this list.',
       entries: '{count} unreadable entry | {count} unreadable entries',
     },
     'not-checked': {

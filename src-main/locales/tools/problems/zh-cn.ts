@@ -472,10 +472,10 @@ export const zhCN: Texts<typeof en> = {
       named: '{Store stores} 没有说明自己是哪些 Region 的 leader',
     },
     'store-not-compared': {
-      title: '{count} 个 Store 中途停止了应答',
+      title: '对比期间未能读取 {count} 个 Store',
       effect: '没有对比全部副本。',
       advice: '请等该 Store 不太繁忙时重试，并查看它的日志。',
-      named: '{Store stores} 在对比期间停止了应答',
+      named: '对比期间未能读取 {Store stores}',
     },
     'coordinator-not-reached': {
       title: '从本机无法访问 {count} 个 Coordinator',
@@ -491,7 +491,7 @@ export const zhCN: Texts<typeof en> = {
     'tables-unreadable': {
       title: '未能完整读取 SQL 层的表清单',
       effect: '可能漏掉了不属于任何 Region 的 key。',
-      advice: '请确认保存此清单的 Store 可以访问。',
+      advice: '请根据错误信息和保存此清单的 Store 的日志查找原因。',
       entries: '{count} 个条目无法读取',
     },
     'not-checked': {

@@ -33,6 +33,7 @@ export const en = {
     agree:
       'The coordinators and the store agree on the metadata | The coordinators and all {count} stores agree on the metadata',
     missing: '{Store stores} has no replica | {Stores stores} have no replica',
+    failed: '{Store stores} answers with an error | {Stores stores} answer with an error',
     silent: '{Store stores} does not answer | {Stores stores} do not answer',
     noLeader: 'This region has no leader',
     splitNotApplied: '{Store stores} has not applied the split yet | {Stores stores} have not applied the split yet',
@@ -54,6 +55,7 @@ export const en = {
   reason: {
     agree: 'They report the same key range, peers and epoch. This says nothing about their rows.',
     missing: 'The region lists {store store} as a peer, but it has not created its replica yet, or has lost it.',
+    failed: 'Its replica cannot be compared. {error}',
     silent: 'The replica on {store store} cannot be compared until it answers.',
     othersAgree: 'The others have the same metadata.',
     noLeader: 'Reads and writes of its keys fail until {majority} of its {voters} voters elect a leader.',

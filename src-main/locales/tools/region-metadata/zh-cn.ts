@@ -34,6 +34,7 @@ export const zhCN: Texts<typeof en> = {
     shorterLog: '{Store stores} 的日志结束得更早',
     agree: 'Coordinator 与 {count} 个 Store 的元数据一致',
     missing: '{Store stores} 没有副本',
+    failed: '{Store stores} 返回了错误',
     silent: '{Store stores} 没有响应',
     noLeader: '此 Region 没有 leader',
     splitNotApplied: '{Store stores} 尚未应用分裂',
@@ -53,6 +54,7 @@ export const zhCN: Texts<typeof en> = {
   reason: {
     agree: '它们报告的键范围、成员和 epoch 都相同。这并不说明它们的行也相同。',
     missing: '该 Region 把 {Store store} 列为成员，但它尚未创建副本，或者副本已丢失。',
+    failed: '无法比较它的副本。{error}',
     silent: '在 {Store store} 响应之前，无法比较它的副本。',
     othersAgree: '其余节点的元数据一致。',
     noLeader: '在 {voters} 个投票成员中有 {majority} 个共同选出 leader 之前，这些键的读写都会失败。',

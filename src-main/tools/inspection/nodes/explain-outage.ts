@@ -75,11 +75,14 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
   const node = inspection.node(address)
   const options = { signal, timeoutMs: TIMEOUT_MS }
   const nodeInfo = node.nodeInfo(options)
-  const [map, leaderMap, identity, isForeign, isEmpty = false] = await Promise.all([
+  const [map, leaderMap, identity, failure, isEmpty = false] = await Promise.all([
     node.coordinatorMap(false, options).catch(ignoreCallFailure),
     node.coordinatorMap(true, options).catch(ignoreCallFailure),
     nodeInfo.catch(ignoreCallFailure),
-    nodeInfo.then(() => false, isOtherClusterError),
+    nodeInfo.then(
+      () => undefined,
+      (thrown: unknown) => thrown,
+    ),
     node.raftStatus([COORDINATOR_GROUP_ID], options).then(
       ([entry]) => entry?.raftStatus?.raftState === RaftNodeState.STATE_UNINITIALIZED,
       (thrown: unknown) => showsLostData(thrown) || ignoreCallFailure(thrown),
@@ -87,7 +90,7 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
   ])
   const members = (map?.coordinatorLocations ?? []).flatMap((location) => addressOf(location) ?? [])
   // A coordinator that has lost its data has no map until it has rejoined.
-  const answers = map !== undefined || identity?.role === 'COORDINATOR'
+  const answers = map !== undefined || identity?.role === 'COORDINATOR' || SandboxError.is(failure, 'DINGODB_ERROR')
   const hangs =
     identity?.role === 'COORDINATOR' && identity.faults?.some(({ kind }) => kind === 'node-disk-hangs') === true
   // A sole coordinator keeps leading although its disk hangs.
@@ -96,7 +99,7 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
     answers,
     leads: leaderMap !== undefined && !hangs,
     hangs,
-    isForeign,
+    isForeign: isOtherClusterError(failure),
     isEmpty,
     members,
     faults: identity?.role === 'COORDINATOR' ? (identity.faults ?? []) : [],

@@ -55,6 +55,8 @@ export interface ClusterOverview {
   readonly faults: readonly ReportedFault[]
   /** The newest difference that the stores' consistency checks have found in each region. */
   readonly differingRows: readonly DifferingRow[]
+  /** Set if a node has answered its probe with an error. That node is running, but its faults are unknown. */
+  readonly probeError?: SerializedSandboxError | undefined
   /** The first region without a leader. */
   readonly leaderless: LeaderlessRegion | undefined
   /** The error if the coordinators did not respond. Their data is then older than `takenAtMs`. */
@@ -142,7 +144,7 @@ const CHECK_TIMEOUT_MS = 800
 const REMOTE_CHECK_TIMEOUT_MS = 2_000
 
 /** The result of probing all nodes of a cluster. */
-interface NodeChecks extends Pick<ClusterOverview, 'faults' | 'differingRows'> {
+interface NodeChecks extends Pick<ClusterOverview, 'faults' | 'differingRows' | 'probeError'> {
   /** The coordinators that answer, by `host:port`. */
   readonly coordinators: ReadonlyMap<string, CheckedCoordinator>
   readonly stores: ReadonlySet<number>
@@ -191,12 +193,17 @@ export async function checkNodes(
     }
   }
   const differences: Array<readonly RowDifference[]> = []
+  let probeError: SerializedSandboxError | undefined
+  const noteRefusal = (thrown: unknown): undefined => {
+    if (!SandboxError.is(thrown, 'DINGODB_ERROR')) throw thrown
+    probeError = thrown.serialize()
+  }
   // A failed call is a result, too: that node does not respond.
   await Promise.allSettled([
     ...maps.coordinators.nodes.map(async ({ id, address }) => {
       const node = inspection.node(address)
       // Ask the node for its id, which DingoDB's map lacks, and its faults.
-      const identity = await node.nodeInfo(options)
+      const identity = await node.nodeInfo(options).catch(noteRefusal)
       const nodeId = id || (identity?.id ?? 0)
       addFaults(undefined, address, identity?.faults)
       coordinators.set(address, { nodeId, raft: undefined })
@@ -224,7 +231,12 @@ export async function checkNodes(
           addFaults(id, address, identity?.faults ?? inferred)
           differences.push(identity?.rowDifferences ?? [])
         },
-        (thrown: unknown) => unreachableStores.set(id, unreachableReasonOf(thrown)),
+        (thrown: unknown) => {
+          if (SandboxError.is(thrown, 'DINGODB_ERROR')) {
+            noteRefusal(thrown)
+            stores.add(id)
+          } else unreachableStores.set(id, unreachableReasonOf(thrown))
+        },
       )
     }),
   ])
@@ -243,7 +255,7 @@ export async function checkNodes(
         left.address.localeCompare(right.address),
     )
   const differingRows = newestDifferingRows(differences.flat(), maps.names)
-  return { coordinators, stores, unreachableStores, otherNodes, faults, differingRows }
+  return { coordinators, stores, unreachableStores, otherNodes, faults, differingRows, probeError }
 }
 
 const isDiskFault = ({ kind }: NodeFault): boolean => kind === 'node-disk-hangs' || kind === 'node-disk-slow'
@@ -281,6 +293,7 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
     concerns,
     faults: sources.checks.faults,
     differingRows: sources.checks.differingRows,
+    ...(sources.checks.probeError && { probeError: sources.checks.probeError }),
     leaderless: sources.leaderless,
     error: sources.error,
     ...(regionsLeftOut > 0 && { regionsLeftOut }),

@@ -30,6 +30,8 @@ import { listedTableIdOf, ownTableIdOf } from '../regions/region-map'
 
 /** A table or index with its row format and partitions. */
 export interface CatalogueTable extends DefinedTable {
+  /** Why the definition could not be read, if only regions name the table. */
+  readonly unreadReason?: SandboxError['fullText']
   readonly source: TableSource
   /** The row format, or undefined for a key-value table or if the columns are unknown. */
   readonly rows: RowFormat | undefined
@@ -111,7 +113,16 @@ export function buildCatalogue(
       partitionId: Number(id?.entityId ?? 0n),
       range: keyRangeOf(range),
     }))
-    return { ...table, source, rows, partitions, indexes, ...(vectors && { vectors }) }
+    const unreadReason = source === 'regions' ? problems.sqlError?.fullText : undefined
+    return {
+      ...table,
+      source,
+      rows,
+      partitions,
+      indexes,
+      ...(vectors && { vectors }),
+      ...(unreadReason && { unreadReason }),
+    }
   }
   const tables = lists.flatMap((list) =>
     list.tables.map((table) => {
@@ -308,10 +319,12 @@ export function assertTableWritable(table: CatalogueTable): void {
  * Checks that a table's definition was read. Without it, neither its columns nor all its partitions are known.
  * @throws SandboxError CLIENT_NOT_FOUND
  */
-export function expectDefinition(client: ClusterClient, { source, schema, name }: CatalogueTable): void {
+export function expectDefinition(client: ClusterClient, { source, schema, name, unreadReason }: CatalogueTable): void {
   // A store's folder never gets the definition, and its pairs are better than nothing.
   if (source !== 'regions' || foldersOf(client) !== undefined) return
-  throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noDefinition', { schema, table: name }), {
+  const reason = unreadReason === undefined ? [] : [text('requestErrors.lastError', { reason: unreadReason })]
+  throw new SandboxError('CLIENT_NOT_FOUND', [text('tableErrors.noDefinition', { schema, table: name }), ...reason], {
+    details: { mayExist: true },
     advice: text('advice.soon'),
   })
 }

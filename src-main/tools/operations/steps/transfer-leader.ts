@@ -68,8 +68,11 @@ export async function transferLeader(
     const isRefusal = SandboxError.is(thrown, 'DINGODB_ERROR') || SandboxError.is(thrown, 'CLIENT_UNSAFE_MOVE')
     if (!isRefusal || store === undefined) throw thrown
     // A store that has just died counts as running until its heartbeat is late.
-    const node = await contactStore(client, store, { signal, timeoutMs: PROBE_TIMEOUT_MS }).catch(ignoreCallFailure)
-    throw node === undefined ? storeDownError(thrown) : thrown
+    const answers = await contactStore(client, store, { signal, timeoutMs: PROBE_TIMEOUT_MS }).then(
+      () => true,
+      (failure: unknown) => SandboxError.is(failure, 'DINGODB_ERROR') || ignoreCallFailure(failure),
+    )
+    throw answers === true ? thrown : storeDownError(thrown)
   }
 }
 

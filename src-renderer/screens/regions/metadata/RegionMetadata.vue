@@ -12,7 +12,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import CopyButton from '#renderer/ui/CopyButton.vue'
 import { formatCount } from '#renderer/ui/format'
-import { isReplicaMissing } from '#tools/inspection/regions/common/region-metadata'
+import { isReplicaSilent } from '#tools/inspection/regions/common/region-metadata'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import ReplicaPlacement from '../change/ReplicaPlacement.vue'
 import FieldTable from '../FieldTable.vue'
@@ -64,7 +64,7 @@ const isSizeOld = computed(() => {
   const { sizeBytes, metricsIndex = Infinity } = detail.row
   return sizeBytes !== undefined && detail.replicas.some(({ raft }) => (raft?.appliedIndex ?? 0) > metricsIndex)
 })
-const silent = computed(() => detail.replicas.filter((each) => each.fields === undefined && !isReplicaMissing(each)))
+const silent = computed(() => detail.replicas.filter(isReplicaSilent))
 const hasAdvice = computed(
   () => silent.value.length > 0 || regionProblems(detail, comparison.comparison?.differences ?? []).size > 0,
 )

@@ -39,7 +39,7 @@ describe('snapshot', () => {
     await cluster.stop(cluster.store(20_003))
     const { status, stdout } = await clock.finish(line.run('snapshot', 'save', 'a', '--keys', '1'))
     expect(status).toBe(6)
-    expect(stdout).toMatch(/Store 20003 did not answer: .*\nThe rows of \d+ regions could not be read\./)
+    expect(stdout).toMatch(/Store 20003 could not be read: .*\nThe rows of \d+ regions could not be read\./)
   })
 
   it('judges the heartbeats of a saved cluster by the time when it was saved', async () => {

@@ -98,6 +98,15 @@ describe('the tabs of a region', () => {
     expect(screen.get('.advice').text()).toMatch(/Start|Check/)
   })
 
+  it('shows the error with which a store answers, and does not call that store silent', async () => {
+    detail = someDetail({}, [someFields(), someFields(), undefined])
+    const error = { code: 'DINGODB_ERROR', message: 'The moon is full.', details: { errno: 987_654 } } as const
+    detail = { ...detail, replicas: detail.replicas.map((each) => (each.fields ? each : { ...each, error })) }
+    const text = (await open()).get('.metadata').text()
+    expect(text).toMatch(/Store 20003 answers with an error.*The moon is full/s)
+    expect(text).not.toMatch(/not answer|Start/i)
+  })
+
   it('says once that a region has no leader', async () => {
     detail = { ...detail, row: { ...detail.row, leaderStoreId: undefined, concerns: ['no-leader'] } }
     const text = (await open()).get('.metadata').text()
@@ -199,7 +208,7 @@ describe('the tabs of a region', () => {
     ])
     await aside.get('input[value="20003"]').setValue()
     await flushPromises()
-    expect(aside.text()).toContain('20003 does not answer, so its record cannot be read.')
+    expect(aside.text()).toContain('20003 has not returned its record.')
   })
 
   it('shows the record of the store that differs at first', async () => {

@@ -2,7 +2,7 @@ import { groupBy } from '#base/collections'
 import { stepsFor } from '#database/client/common/advice-steps'
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/problem-text'
-import type { Coverage } from '../../coverage'
+import { failureReason, type Coverage } from '../../coverage'
 import type { ClusterOverview, StoreStatus } from '../../overview/overview'
 import type { Check, Evidence } from '../check'
 import { createProblem, MAX_NAMED_NODES, standardText, type Problem } from '../common/problem'
@@ -34,7 +34,8 @@ export const storesCheck: Check = {
 }
 
 /** Every node is probed, and a failed probe is a problem. But one reading does not show why a running store is OFFLINE. */
-function coverageOf({ stores, faults }: ClusterOverview): Coverage {
+function coverageOf({ stores, faults, probeError }: ClusterOverview): Coverage {
+  if (probeError !== undefined) return failureReason(probeError)
   const explainedIds = storesWithFault(faults, 'node-cut-off', 'node-disk-hangs')
   const unheard = stores.find(({ isUnheard, storeId }) => isUnheard === true && !explainedIds.includes(storeId))
   return unheard === undefined ? 'complete' : text('overview.checks.unheard', { store: text.node(unheard.storeId) })

@@ -102,8 +102,8 @@ export interface MetadataVerdict {
 export interface MetadataStore {
   readonly storeId: number
   readonly role: 'learner' | 'voter'
-  /** The outcome of asking the store. `missing` means that it answers, but has no replica. */
-  readonly answer: 'answered' | 'missing' | 'silent'
+  /** The outcome of asking the store. `missing` means that it answers, but has no replica; `failed` that it answers with another error. */
+  readonly answer: 'answered' | 'missing' | 'failed' | 'silent'
   /** The replica's `StoreRegionState`, if the store has reported the replica. */
   readonly state: string | undefined
 }
@@ -146,6 +146,10 @@ export const LAG_THRESHOLD_ENTRIES = 1_000
 export const isReplicaMissing = ({ error }: Pick<ReplicaReport, 'error'>): boolean =>
   error?.details['name'] === 'EREGION_NOT_FOUND'
 
+/** Returns whether the store has not answered at all, not even with an error. */
+export const isReplicaSilent = ({ fields, error }: Pick<ReplicaReport, 'fields' | 'error'>): boolean =>
+  fields === undefined && error?.code !== 'DINGODB_ERROR'
+
 type ReportedReplica = ReplicaReport & { readonly fields: ReplicaFields }
 
 interface Comparison {
@@ -184,7 +188,8 @@ const shortState = ({ state }: ReplicaFields): string => state.replace(/^REGION_
 
 function answerOf(replica: ReplicaReport): MetadataStore['answer'] {
   if (replica.fields !== undefined) return 'answered'
-  return isReplicaMissing(replica) ? 'missing' : 'silent'
+  if (isReplicaMissing(replica)) return 'missing'
+  return isReplicaSilent(replica) ? 'silent' : 'failed'
 }
 
 /** Returns the leader with the highest term. A partitioned leader still claims to lead, in an older term. */
@@ -409,6 +414,12 @@ function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): Metada
         ? text('regionMetadata.reason.othersAgree')
         : text('regionMetadata.reason.silent', { store: text.node(storeId) }),
   )
+  const failedVerdict = verdictForStores(
+    replicas.filter((replica) => answerOf(replica) === 'failed'),
+    (namedStores) => text('regionMetadata.headline.failed', namedStores),
+    ({ error }) => text('regionMetadata.reason.failed', { error: error?.text ?? error?.message ?? '' }),
+  )
+  const unreadVerdict = silentVerdict ?? failedVerdict
   const agreement = {
     agrees: true,
     headline: text(`regionMetadata.headline.${reports.isFromStores === true ? 'storesAgree' : 'agree'}`, {
@@ -418,7 +429,7 @@ function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): Metada
     concernedStoreIds: [],
   }
   if (reports.isFromFolders === true) return missingVerdict ?? mismatchVerdict ?? verdictOnFolders(comparison, rows)
-  return missingVerdict ?? findMissingLeader(comparison, silentVerdict) ?? mismatchVerdict ?? silentVerdict ?? agreement
+  return missingVerdict ?? findMissingLeader(comparison, unreadVerdict) ?? mismatchVerdict ?? unreadVerdict ?? agreement
 }
 
 /** Judges folders whose records agree. Their logs can still differ, because the stores have stopped at different moments. */
