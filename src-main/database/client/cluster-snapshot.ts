@@ -1,6 +1,5 @@
 import { compareBytes, keyAfter, smallerKey } from '#base/bytes/bytes'
 import { getOrInsert, minBigInt } from '#base/collections'
-import { SandboxError } from '#base/errors/sandbox-error'
 import { itemsOf, type Pages } from '#base/pages'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
@@ -9,7 +8,7 @@ import { isTransactionalKey } from '../model/keys/store-key'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
 import { vectorIdRangeOf, vectorKeyIn } from '../model/keys/vector-key'
 import type { VectorRow } from '../model/vector-row'
-import { isNotServed } from '../rpc/errors/dingo-error'
+import { isBelowSafePoint, isNotServed } from '../rpc/errors/dingo-error'
 import type { OperationOptions } from './calls/deadline'
 import type { ClientCore, CoverageOptions } from './client-core'
 import { needsCoordinatorsError } from './common/coordinator-outage'
@@ -276,10 +275,4 @@ export class ClusterSnapshot {
     if (this.#purpose === 'copy' && this.#core.readsStoresAlone)
       throw needsCoordinatorsError(text('requestErrors.noCopyFromStores'))
   }
-}
-
-/** Whether one of our stores has refused a read below its safe point. The protocol has no errno for that. */
-function isBelowSafePoint(thrown: unknown): boolean {
-  const message = SandboxError.from(thrown).text
-  return message !== undefined && 'id' in message && message.id === 'storeErrors.versionsRemoved'
 }

@@ -40,7 +40,7 @@ export function regionExists(regionId: number): SandboxError {
 /** Creates the error for a read below the safe point, whose versions may have been garbage-collected. */
 export function versionsRemoved(ts: bigint, safePoint: bigint): SandboxError {
   return dingoError(
-    Errno.EILLEGAL_PARAMTETERS,
+    Errno.ETXN_LT_GC_SAFE_POINT,
     text('storeErrors.versionsRemoved', { timestamp: String(ts), safePoint: String(safePoint) }),
     { advice: text('advice.laterTimestamp'), details: { ts, safePoint } },
   )
@@ -49,7 +49,7 @@ export function versionsRemoved(ts: bigint, safePoint: bigint): SandboxError {
 /** Creates the error for a transaction that tries to lock keys although it began at or before the safe point. */
 export function transactionTooOld(startTs: bigint, safePoint: bigint): SandboxError {
   return dingoError(
-    Errno.EILLEGAL_PARAMTETERS,
+    Errno.ETXN_LT_GC_SAFE_POINT,
     text('storeErrors.tooOld', { timestamp: String(startTs), safePoint: String(safePoint) }),
     { advice: text('advice.beginAgain'), details: { startTs, safePoint } },
   )
@@ -57,7 +57,7 @@ export function transactionTooOld(startTs: bigint, safePoint: bigint): SandboxEr
 
 /**
  * Creates the error for a commit or status check whose records may have been garbage-collected. The transaction may have
- * committed, so its client must not simply repeat it.
+ * committed, so its client must not simply repeat it, as it would after ETXN_LT_GC_SAFE_POINT.
  */
 export function commitForgotten(startTs: bigint, safePoint: bigint): SandboxError {
   return dingoError(

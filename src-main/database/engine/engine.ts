@@ -90,7 +90,7 @@ export interface EngineTransactions {
   /**
    * Applies a request of a transaction, such as a prewrite. A conflict with another transaction is a result, not an error.
    *
-   * @throws SandboxError DINGODB_ERROR: the errors of {@link Engine.asyncWrite}; EILLEGAL_PARAMTETERS for locks of a transaction
+   * @throws SandboxError DINGODB_ERROR: the errors of {@link Engine.asyncWrite}; ETXN_LT_GC_SAFE_POINT for locks of a transaction
    * that began at or before the region's safe point
    */
   transact<Kind extends TransactionKind>(
@@ -101,7 +101,7 @@ export interface EngineTransactions {
    * Reads transactional data from one snapshot, which closes when `read` has settled, unless `read` retains it.
    *
    * @param scope all keys that the caller will read
-   * @throws SandboxError DINGODB_ERROR: the errors of {@link Engine.newReader}; EILLEGAL_PARAMTETERS if `startTs` is below the safe
+   * @throws SandboxError DINGODB_ERROR: the errors of {@link Engine.newReader}; ETXN_LT_GC_SAFE_POINT if `startTs` is below the safe
    * point; ETXN_MEMORY_LOCK_CONFLICT while the leader commits one of the keys in one phase or asynchronously
    */
   readTransactions<Result>(

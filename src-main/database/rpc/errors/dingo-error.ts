@@ -61,6 +61,13 @@ export function errnoOf(thrown: unknown): Errno | undefined {
 /** Returns the name of an error number, or its digits if only a newer DingoDB has it. */
 export const errnoName = (errno: Errno): string => Errno[errno] ?? String(errno)
 
+/** Whether a store has refused a timestamp because of its safe point. Stores of our version 2 show that only by their text. */
+export function isBelowSafePoint(thrown: unknown): boolean {
+  if (errnoOf(thrown) === Errno.ETXN_LT_GC_SAFE_POINT) return true
+  const reason = SandboxError.from(thrown).text
+  return reason !== undefined && 'id' in reason && reason.id === 'storeErrors.versionsRemoved'
+}
+
 /** Whether an error says that the node lacks the called method, because it has another role or is an older release. */
 export function isUnknownMethod(thrown: unknown): boolean {
   if (errnoOf(thrown) === Errno.ENOT_SUPPORT) return true

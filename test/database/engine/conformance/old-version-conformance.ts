@@ -58,13 +58,13 @@ export function describeOldVersions(test: ConformanceTest, isReplicated: boolean
       const early = await context.reader(region)
       await collect(context, region, safePoint)
       const expectRefusals = async () => {
-        await expectErrno(context.get(region, 'b', old), Errno.EILLEGAL_PARAMTETERS)
-        await expectErrno(context.pairs(region, region.range, old), Errno.EILLEGAL_PARAMTETERS)
+        await expectErrno(context.get(region, 'b', old), Errno.ETXN_LT_GC_SAFE_POINT)
+        await expectErrno(context.pairs(region, region.range, old), Errno.ETXN_LT_GC_SAFE_POINT)
         const reader = await context.reader(region)
-        await expectErrno(reader.kvBatchGet([bytes('b')], old), Errno.EILLEGAL_PARAMTETERS)
+        await expectErrno(reader.kvBatchGet([bytes('b')], old), Errno.ETXN_LT_GC_SAFE_POINT)
         expect(await context.get(region, 'b', safePoint)).toBe('2')
       }
-      await expectErrno(early.kvGet(bytes('b'), old), Errno.EILLEGAL_PARAMTETERS)
+      await expectErrno(early.kvGet(bytes('b'), old), Errno.ETXN_LT_GC_SAFE_POINT)
       await expectRefusals()
       for (const storeId of context.fixture.storeIds) await context.restart(storeId, 'close')
       await context.fixture.until(() => context.leaderOf(region) !== undefined)

@@ -195,8 +195,28 @@ it('refuses to lock for a transaction whose records may be removed, or a deleted
   await store.call(txnGc, { context: contextOf(), safePointTs: 50n })
   const lockAgain = { ...putAgain, mutations: [{ op: Op.Lock, key }] }
   const late = [await store.call(txnPrewrite, putAgain), await store.call(txnPessimisticLock, lockAgain)]
-  expect(late.map(errorName)).toEqual(['EILLEGAL_PARAMTETERS', 'EILLEGAL_PARAMTETERS'])
+  expect(late.map(errorName)).toEqual(['ETXN_LT_GC_SAFE_POINT', 'ETXN_LT_GC_SAFE_POINT'])
   expect(errorName(await store.call(txnPrewrite, { ...putAgain, startTs: 51n }))).toBe('OK')
+})
+
+it('refuses a snapshot read below the safe point as DingoDB does, but not a read of the newest rows', async () => {
+  const key = bytes('xc')
+  await write('xc')
+  await store.call(txnBatchRollback, { context: contextOf(), startTs: 9n, keys: [key] })
+  await store.call(txnGc, { context: contextOf(), safePointTs: 50n })
+  const range = { range: { startKey: key, endKey: bytes('xd') }, withStart: true }
+  const read = async (isolationLevel: IsolationLevel, startTs: bigint) => {
+    const request = { context: { ...contextOf(), isolationLevel }, startTs }
+    const answers = [
+      await store.call(txnGet, { ...request, key }),
+      await store.call(StoreService.method.txnBatchGet, { ...request, keys: [key] }),
+      await store.call(StoreService.method.txnScan, { ...request, range, limit: 1 }),
+    ]
+    return [...new Set(answers.map(errorName))]
+  }
+  expect(await read(IsolationLevel.SnapshotIsolation, 49n)).toEqual(['ETXN_LT_GC_SAFE_POINT'])
+  expect(await read(IsolationLevel.SnapshotIsolation, 50n)).toEqual(['OK'])
+  expect(await read(IsolationLevel.ReadCommitted, 1n)).toEqual(['OK'])
 })
 
 it('removes nothing for the future, or the region could not be used until then', async () => {

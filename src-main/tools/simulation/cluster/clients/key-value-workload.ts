@@ -339,7 +339,7 @@ export class KeyValueWorkload {
     } catch (thrown) {
       if (!SandboxError.is(thrown)) throw thrown
       log.recordFailure(request, thrown)
-      if (errnoOf(thrown) === Errno.EILLEGAL_PARAMTETERS && timestamp >= safePoint()) {
+      if (errnoOf(thrown) === Errno.ETXN_LT_GC_SAFE_POINT && timestamp >= safePoint()) {
         report('repeatable-reads', text('violations.pastTooEarlyGone', parameters), table, key)
       }
       return thrown

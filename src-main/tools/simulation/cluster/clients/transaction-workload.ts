@@ -205,9 +205,7 @@ export class TransactionWorkload {
         finalLists.set(path, list)
       }
     } catch (thrown) {
-      const isCollected =
-        errnoOf(SandboxError.from(thrown)) === Errno.EILLEGAL_PARAMTETERS &&
-        transaction.startTs <= this.#options.safePoint()
+      const isCollected = isTooOld(thrown) && transaction.startTs <= this.#options.safePoint()
       if (!isCollected || finalLists.size === initialSize) throw thrown
     }
   }
@@ -296,7 +294,7 @@ export class TransactionWorkload {
    */
   #checkFailure(transaction: RecordedTransaction, error: SandboxError, mayHaveExpired: boolean): void {
     const { startTs } = transaction
-    if (errnoOf(error) === Errno.EILLEGAL_PARAMTETERS && startTs > this.#options.safePoint()) {
+    if (isTooOld(error) && startTs > this.#options.safePoint()) {
       const description = text('violations.transactionTooEarlyGone', { start: String(startTs), reason: error.fullText })
       this.#options.report('repeatable-reads', description)
     }
@@ -308,3 +306,9 @@ export class TransactionWorkload {
 
 const decodeList = (value: Uint8Array | undefined): readonly string[] =>
   value === undefined ? [] : (decoder.decode(value).split(LIST_END, 1)[0] ?? '').split(SEPARATOR)
+
+/** Whether a store has refused a request for its age. It refuses a commit or a status check as an illegal parameter. */
+function isTooOld(thrown: unknown): boolean {
+  const errno = errnoOf(thrown)
+  return errno === Errno.ETXN_LT_GC_SAFE_POINT || errno === Errno.EILLEGAL_PARAMTETERS
+}
