@@ -158,12 +158,18 @@ function summarizeCommand({ cmdBody, ttl }: Request, tableNames: TableNames): st
     case 'txnRaftReq': {
       const { cmdBody: changes } = cmdBody.value
       if (changes.case !== 'multiCfPutAndDelete') return ''
-      const deletes = changes.value.deletesWithCf.filter(({ keys }) => keys.length > 0)
-      const texts = deletes.map(
-        ({ cfName, keys }) =>
-          `${new TextDecoder().decode(cfName)}: delete ${formatFirstAndCount(keys.length, formatKey(keys[0]))}`,
-      )
-      return texts.join(', ')
+      const describe = (cfName: Uint8Array, action: string, count: number, firstKey: Uint8Array | undefined) =>
+        count === 0
+          ? []
+          : `${new TextDecoder().decode(cfName)}: ${action} ${formatFirstAndCount(count, formatKey(firstKey))}`
+      const { deleteRangesWithCf, deletesWithCf } = changes.value
+      // DingoDB applies the ranges first. Each ends after the oldest version of its key, so its end says nothing new.
+      return [
+        ...deleteRangesWithCf.flatMap(({ cfName, ranges }) =>
+          describe(cfName, 'delete from', ranges.length, ranges[0]?.startKey),
+        ),
+        ...deletesWithCf.flatMap(({ cfName, keys }) => describe(cfName, 'delete', keys.length, keys[0])),
+      ].join(', ')
     }
     case 'split':
       return `${cmdBody.value.fromRegionId} → ${cmdBody.value.toRegionId} at ${formatKey(cmdBody.value.splitKey)}`
