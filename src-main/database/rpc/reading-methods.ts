@@ -21,7 +21,7 @@ import {
 } from './read-conditions'
 
 /**
- * The methods of a service, classified by how safe they are to call (DingoDB as of April 2026). Unlisted methods may
+ * The methods of a service, classified by how safe they are to call (DingoDB as of September 2026). Unlisted methods may
  * change something.
  */
 export interface MethodPolicy {

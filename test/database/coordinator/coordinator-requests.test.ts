@@ -173,6 +173,13 @@ describe('what a request must be', () => {
     expect((await cluster.call(coordinator.getRegionCount, {})).regionCount).toBe(1n)
   })
 
+  it('requests to ask the stores before a change', async () => {
+    const drop = { regionId: 4n, enableStoreVerify: true }
+    expect(await cluster.errno(coordinator.dropRegionPermanently, drop)).toBe('ENOT_SUPPORT')
+    const changePeerRequest = { regionDefinition: { id: 4n }, verifyPeerOnStore: true }
+    expect(await cluster.errno(coordinator.changePeerRegion, { changePeerRequest })).toBe('ENOT_SUPPORT')
+  })
+
   it('regions, scans and commands', async () => {
     expect(await cluster.errno(coordinator.queryRegion, { regionId: 4n })).toBe('EREGION_NOT_FOUND')
     expect(await cluster.errno(coordinator.dropRegion, { regionId: 4n })).toBe('EREGION_NOT_FOUND')

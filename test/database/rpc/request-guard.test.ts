@@ -162,6 +162,12 @@ const transactions = ['store.StoreService', 'index.IndexService', 'document.Docu
     request: { ...newest, limit: 200, streamMeta: { limit: 5 } },
     sent: { ...newest, limit: 200, streamMeta: { limit: 5, close: true } },
   },
+  // Locks count towards the limit as rows do, and collecting them resolves none.
+  {
+    method: `${service}.TxnScan`,
+    request: { ...newest, limit: 200, enableLockCollection: true },
+    sent: { ...newest, limit: 200, enableLockCollection: true, streamMeta: { close: true } },
+  },
   refused(`${service}.TxnScan`, { ...newest, coprocessor: {} }),
   refused(`${service}.TxnScan`, snapshot(101n), { currentTimestamp: 100n }),
   {

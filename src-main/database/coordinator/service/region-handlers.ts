@@ -1,4 +1,5 @@
 import { forEachInSlices } from '#base/env/time/in-slices'
+import type { SandboxError } from '#base/errors/sandbox-error'
 import { ALL_TENANTS, storeIdsOf, type RegionEntry } from '#database/model/region'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -112,6 +113,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     dropRegionPermanently(request, call) {
+      if (request.enableStoreVerify) throw noStoreCheckError('enable_store_verify')
       const { context } = service()
       const { regionId } = requestFields(request)
       return allocateIds(service(), call, (draft) => {
@@ -188,6 +190,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     async changePeerRegion(request, call) {
+      if (request.changePeerRequest?.verifyPeerOnStore === true) throw noStoreCheckError('verify_peer_on_store')
       const { control, context } = service()
       const definition = request.changePeerRequest?.regionDefinition
       const requestedRegion = regionOf(requireField(definition, 'region_definition'))
@@ -305,3 +308,7 @@ function forgetDeleted(draft: MetaDraft, context: ControlContext, region: Region
   }
   draft.delete(deletedRegions, region.id)
 }
+
+/** Refuses a field that asks for a check on the stores. Ignoring it would make the change that the caller wants to prevent. */
+const noStoreCheckError = (field: string): SandboxError =>
+  dingoError(Errno.ENOT_SUPPORT, text('coordinatorRequests.noStoreCheck', { field }))

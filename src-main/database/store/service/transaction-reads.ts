@@ -5,6 +5,8 @@ import { lockedBy } from '#database/engine/transactions/outcomes'
 import type { ScannedRows } from '#database/engine/transactions/scan-rows'
 import type { TransactionReader } from '#database/engine/transactions/transaction-reader'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
+import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { CoprocessorV2Schema } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Context } from '#proto/dingodb/store_pb'
@@ -151,6 +153,7 @@ export function transactionReadHandlers(context: StoreServiceContext) {
         checkNotNegative(startTs, 'start_ts')
         checkEpoch(call.region, request.context?.regionEpoch, server)
         checkNoCoprocessor(CoprocessorV2Schema, request.coprocessor)
+        if (request.enableLockCollection) throw dingoError(Errno.ENOT_SUPPORT, text('storeRequests.lockCollection'))
         const range = checkAndClampRange(call, plainRangeOf(request.range))
         if (range === undefined) return {}
         const readOptions = readOptionsOf(request.context, startTs)

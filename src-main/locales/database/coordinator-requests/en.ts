@@ -59,6 +59,8 @@ export const en = {
   noSplitRegion: 'No region {childId} was created for this split. Leave out split_to_region_id.',
   severalPeers: 'As in DingoDB, ChangePeerRegion adds or removes one replica. Call it twice to move one.',
   removesLeader: 'As in DingoDB, the leader is only removed if three replicas remain. Transfer the leadership first.',
+  noStoreCheck:
+    'The coordinators of the sandbox do not ask the stores for their replicas before a change. Leave out {field}.',
   createdForSplit: 'A region cannot be created for a split. Call SplitRegion, which creates the new region itself.',
   needsIndexType: 'A region with a vector index needs the type INDEX_REGION.',
   noTableId: 'The request has no table id. Get one from CreateTableId or GenerateTableIds.',

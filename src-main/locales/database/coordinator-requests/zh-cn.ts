@@ -57,6 +57,7 @@ export const zhCN: Texts<typeof en> = {
   noSplitRegion: '没有为此次分裂创建 Region {childId}。请省略 split_to_region_id。',
   severalPeers: '与 DingoDB 一样，ChangePeerRegion 每次添加或移除一个副本。迁移副本需调用两次。',
   removesLeader: '与 DingoDB 一样，只有还剩三个副本时才能移除 leader。请先转移 leader。',
+  noStoreCheck: '沙盒的 Coordinator 不会在变更前向 Store 查询其副本。请省略 {field}。',
   createdForSplit: '不能为分裂预先创建 Region。请调用 SplitRegion，它会自己创建新的 Region。',
   needsIndexType: '带向量索引的 Region 的类型须为 INDEX_REGION。',
   noTableId: '请求没有表 ID。请通过 CreateTableId 或 GenerateTableIds 获取。',

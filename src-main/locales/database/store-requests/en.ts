@@ -47,6 +47,8 @@ export const en = {
   ttlTooLarge: 'The ttl of {ttlMs} ms is too large. Use 0 for entries that never expire.',
   coprocessor:
     'The sandbox does not filter or aggregate the rows of a scan. Scan without a coprocessor, and do that in the client.',
+  lockCollection:
+    'The sandbox does not list locks among the rows of a scan. Leave out enable_lock_collection, and read the first lock from txn_result.',
   noScanId: 'The request has no scan_id. Use the one from KvScanBegin.',
   noFetchCount: 'The request has max_fetch_cnt 0. Request at least one row.',
   scanExists: 'The store already has a scan {id}. Choose another id.',

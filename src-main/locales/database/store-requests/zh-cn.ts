@@ -45,6 +45,7 @@ export const zhCN: Texts<typeof en> = {
   openRange: '范围 {range} 的起点或终点为空。两者都至少需要一个字节。',
   ttlTooLarge: 'ttl {ttlMs} ms 太大。永不过期的条目请使用 0。',
   coprocessor: '沙盒不会过滤或聚合扫描的行。请不带 coprocessor 扫描，并在客户端处理。',
+  lockCollection: '沙盒不会在扫描的行之间列出锁。请省略 enable_lock_collection，并从 txn_result 读取第一个锁。',
   noScanId: '请求没有 scan_id。请使用 KvScanBegin 返回的值。',
   noFetchCount: '请求的 max_fetch_cnt 为 0。请至少请求一行。',
   scanExists: 'Store 上已有扫描 {id}。请换一个 ID。',

@@ -93,3 +93,10 @@ it.each([
   await expect(snapshot.get(bytes('k'))).rejects.toMatchObject({ code: 'ENGINE_HANDLE_CLOSED' })
   expect(errorName(await scan(id))).toBe('ESTREAM_EXPIRED')
 })
+
+it('refuses to collect locks, because that client would look for the rows in another field', async () => {
+  const request = { context: store.context(), range: { range, withStart: true }, startTs: READ_TS, limit: 9 }
+  const answer = await store.call(txnScan, { ...request, enableLockCollection: true })
+  expect(errorName(answer)).toBe('ENOT_SUPPORT')
+  expect(answer.error?.errmsg).toContain('enable_lock_collection')
+})
