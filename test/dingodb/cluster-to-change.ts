@@ -11,7 +11,8 @@ export const CHANGED_REGION_ID = 1_055
 export async function clusterToChange(moment: 'end' | 'killed' = 'end', more: FakeDingoDBOptions = {}) {
   const clock = new SimulatedClock({ epochMs: Date.UTC(2027, 0, 5, 3) })
   const cluster = await FakeDingoDB.open({ clock, stores: 4, withVectors: true, withWrites: true, moment, ...more })
-  onTestFinished(() => cluster.close())
+  // A node waits for the calls that hang in it, which takes simulated time.
+  onTestFinished(() => clock.finish(cluster.close()))
   const region = cluster.region(CHANGED_REGION_ID)
   region.storeIds = [20_001, 20_002, 20_003]
   region.leaderStoreId = 20_001

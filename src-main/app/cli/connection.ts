@@ -79,8 +79,17 @@ export interface CommandCluster {
 /** The cluster of a command that may not need a reader, whose code is large. */
 type TableCluster = Omit<CommandCluster, 'reader'> & { readonly loadReader: () => Promise<ClusterReader> }
 
+/** The context of a command, which has `onElection` if the command is a long job. */
+type ConnectingContext = CommandContext & { readonly onElection?: (reason: string) => void }
+
+/** Lets a command wait for DingoDB's elections, unless it has `--timeout`. By default, a note says what it waits for. */
+export const asLongJob = (
+  context: CommandContext,
+  onElection = (reason: string): void => context.output.note(reason),
+): ConnectingContext => ({ ...context, onElection })
+
 type WithClientArguments<Result, Cluster = CommandCluster> = readonly [
-  world: CommandContext,
+  world: ConnectingContext,
   options: ReachOptions,
   access: 'reads' | 'writes',
   step: (client: ClusterClient, cluster: Cluster) => Promise<Result>,
@@ -148,7 +157,11 @@ async function runWithClient<Result>(
     const isDiagnostic = subject === 'health' && savedCluster === undefined
     const hasOtherWayIn = () =>
       readOnly && savedCluster === undefined && (options.has('node') || knownStores.length > 0)
-    const { signal } = context
+    const { signal, onElection } = context
+    const isLongJob = onElection !== undefined && options.timeout === undefined && savedCluster === undefined
+    // A read that can turn to the stores does so at once. A shell keeps its client, so each command sets this.
+    client.waitsForElections = isLongJob && !hasOtherWayIn()
+    const stopNotes = client.elections.onElection((reason) => client.waitsForElections && onElection?.(english(reason)))
     let tag: string | undefined
     let tableReader: OperatedCluster | undefined
     /** Makes sure that the coordinators answer, and returns the table of `--table` if one call has found it. */
@@ -189,6 +202,7 @@ async function runWithClient<Result>(
     const run = async () => {
       await tunnel?.ready()
       const named = await reconnect()
+      client.waitsForElections = isLongJob
       // A diagnosis says this among its findings.
       if (client.outage !== undefined && !isDiagnostic) {
         const advice = namesCoordinators(client.outage) ? [] : [text('conditions.storesAlone.connect')]
@@ -224,6 +238,7 @@ async function runWithClient<Result>(
       throw await withReadableNames(explainedError, { client, tag, tables: tableReader }, context)
     } finally {
       ended.abort()
+      stopNotes()
       waitNotice.cancel()
       discoveryTimer.cancel()
       const coordinators = client.knownCoordinators

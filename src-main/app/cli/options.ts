@@ -36,7 +36,7 @@ export const clusterOptions = {
   timeout: {
     placeholder: 'MS',
     range: [1, 86_400_000],
-    help: 'time limit in ms (default: 10000, or 30000 to create or drop something, or to read all regions)',
+    help: "time limit in ms (default: 10000, or 30000 to create or drop something, or to read all regions). Without it, scans, exports and imports wait for DingoDB's elections",
   },
   saved: { placeholder: 'FILE', help: 'read a file of "snapshot save" instead of a running cluster' },
   folder: {

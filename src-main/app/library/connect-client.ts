@@ -50,6 +50,7 @@ export async function connectLibraryClient(given: string | readonly string[], op
       transport: grpcTransport,
       client,
       remote: { version: parseVersionTag(tag) },
+      waitsForElections: timeoutMs === undefined,
     })
   } catch (thrown) {
     await client.close()

@@ -2,7 +2,8 @@ import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { text } from '#locales/app/text'
-import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import type { Text } from '#locales/text'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { HealthMonitor } from '#tools/inspection/diagnosis/health-monitor'
 import { RegionRowsReader } from '#tools/inspection/regions/region-rows'
 import { OwnCalls } from '#tools/inspection/slow-requests/own-calls'
@@ -57,6 +58,7 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
   readonly vectorTables: VectorTables
   /** The states of recent imports, the last used one last. A closed window never ends its import. */
   readonly #imports = new Map<string, ImportRecovery>()
+  #jobReader: ClusterReader | undefined
   readonly #closing = new AbortController()
   /** Aborts when the cluster begins to close. */
   readonly signal = this.#closing.signal
@@ -110,7 +112,34 @@ export class OpenCluster implements OperatedCluster, ClusterOrigin {
   }
 
   readonly catalogue: ClusterReader['catalogue'] = (maxAgeMs) => this.reader.catalogue(maxAgeMs)
-  readonly invalidateTables = (): void => this.reader.invalidateTables()
+  readonly invalidateTables = (): void => {
+    this.reader.invalidateTables()
+    this.#jobReader?.invalidateTables()
+  }
+
+  /**
+   * Returns the cluster for one request of an export, an import or a filter. In DingoDB, its calls wait for elections.
+   * @throws SandboxError CANCELLED
+   */
+  async forLongJob(signal?: AbortSignal): Promise<OperatedCluster> {
+    const { external, reader } = this
+    const asUsual = { client: this.writer, catalogue: this.catalogue }
+    if (external?.kind !== 'remote' || reader.capabilities.ownNodes) return asUsual
+    await external.awaitElection(signal)
+    if (external.view.state !== 'connected') return asUsual
+    const { version, timeZone } = external
+    return (this.#jobReader ??= new ClusterReader({
+      kind: 'remote',
+      client: external.openJobClient(),
+      version,
+      timeZone,
+    }))
+  }
+
+  /** The sentence that says for which election the jobs wait, or undefined if they do not. */
+  get waitReason(): Text | undefined {
+    return this.client.elections.reason
+  }
 
   /** Returns the state that all batches of one import share. */
   recoveryOf(importId: string): ImportRecovery {

@@ -6,6 +6,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { intersectRanges, rangeContains, type KeyRange } from '../model/key-range'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
+import type { ElectionWatch } from '../rpc/election-watch'
 import { LeaderSearch } from '../rpc/leader-search'
 import { messageOf, type PlainFields } from '../rpc/messages/plain'
 import type { CallOptions, RpcChannels } from '../rpc/rpc-channel'
@@ -51,6 +52,7 @@ interface ClientCoreOptions {
   readonly random: Random
   readonly channels: RpcChannels
   readonly coordinators: CoordinatorChannel
+  readonly elections: ElectionWatch
   readonly timeoutMs: number | undefined
   readonly retryUnknown: boolean
 }
@@ -76,6 +78,7 @@ export class ClientCore {
   /** The cached refusals of InspectionService, by address and method. DingoDB's own nodes never offer that service. */
   readonly unknownInspections = new Map<string, SandboxError>()
   readonly #router: RegionRouter
+  readonly #elections: ElectionWatch
   readonly #timeoutMs: number
   readonly #mapTimeoutMs: number
   #isClosed = false
@@ -85,6 +88,7 @@ export class ClientCore {
     this.random = options.random
     this.channels = options.channels
     this.coordinators = options.coordinators
+    this.#elections = options.elections
     this.timestampCalls = new SharedTimestampCalls(options.clock)
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#mapTimeoutMs = options.timeoutMs ?? MAP_TIMEOUT_MS
@@ -116,7 +120,12 @@ export class ClientCore {
     if (!(timeoutMs >= 0)) {
       throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.invalidTimeout', { timeoutMs }))
     }
-    return new Deadline(this.clock, timeoutMs, options)
+    return new Deadline(
+      this.clock,
+      timeoutMs,
+      options,
+      this.coordinators.waitsForElections ? this.#elections : undefined,
+    )
   }
 
   /** Returns the route to the region that contains the key. It waits while a split or merge moves the key. */

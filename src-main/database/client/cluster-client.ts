@@ -2,7 +2,9 @@ import type { Clock, Random } from '#base/env'
 import { AddressMap } from '../rpc/address-map'
 import { ClusterIdentity } from '../rpc/cluster-identity'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
+import { ElectionWatch } from '../rpc/election-watch'
 import type { RpcChannels } from '../rpc/rpc-channel'
+import type { Deadline } from './calls/deadline'
 import { ClientChannels } from './client-channels'
 import { ClientCore, DEFAULT_TIMEOUT_MS } from './client-core'
 import type { CoordinatorOutage } from './common/coordinator-outage'
@@ -38,6 +40,8 @@ export interface ClusterClientOptions {
   readonly random: Random
   /** The only cluster that the client calls. By default, it is the cluster that answers first. */
   readonly identity?: ClusterIdentity | undefined
+  /** The elections that another client of the same cluster has met. By default, the client tracks its own. */
+  readonly elections?: ElectionWatch | undefined
   /** A map that translates announced addresses that cannot be reached from this machine. */
   readonly addressMap?: Pick<AddressMap, 'resolve'> | undefined
   /** Whether the client starts read-only; see {@link ClusterClient.isReadOnly}. The default is false. */
@@ -67,6 +71,7 @@ export class ClusterClient {
   readonly composed: ComposedClient
   /** The cluster that this client has met first, and stays with. */
   readonly identity: ClusterIdentity
+  readonly elections: ElectionWatch
   /** Fires when a call to a node begins. */
   readonly onCall: ClientChannels['onCall']
   readonly #core: ClientCore
@@ -74,7 +79,8 @@ export class ClusterClient {
   readonly #options: ClusterClientOptions
   #storesAlone: StoresAlone | undefined
 
-  constructor(options: ClusterClientOptions) {
+  /** Creates a client. Only {@link forLongJobs} passes `shared`, the channels of its own client. */
+  constructor(options: ClusterClientOptions, shared?: ClientChannels) {
     this.#options = options
     const {
       clock,
@@ -83,18 +89,18 @@ export class ClusterClient {
       retryUnknown = false,
       timeoutMs,
       identity = new ClusterIdentity(),
+      elections = new ElectionWatch(clock, identity),
     } = options
-    const channels = new ClientChannels(
-      identity.guard(options.channels),
-      options.addressMap ?? new AddressMap(),
-      readOnly,
-    )
-    channels.howToAllowChanges = options.howToAllowChanges
+    const own =
+      shared ?? new ClientChannels(identity.guard(options.channels), options.addressMap ?? new AddressMap(), readOnly)
+    const channels = shared === undefined ? own : options.channels
+    own.howToAllowChanges = options.howToAllowChanges
     this.identity = identity
-    this.#channels = channels
-    this.onCall = channels.onCall
-    const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
-    this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
+    this.elections = elections
+    this.#channels = own
+    this.onCall = own.onCall
+    const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random, elections })
+    this.#core = new ClientCore({ clock, random, channels, coordinators, elections, timeoutMs, retryUnknown })
     this.kv = new KvClient(this.#core)
     this.transactionalReads = new TransactionalReads(this.#core)
     this.transactions = new TransactionClient(this.#core, this.transactionalReads)
@@ -171,6 +177,35 @@ export class ClusterClient {
   /** Switches read-only mode from the next call on, including the retries of running operations. */
   set isReadOnly(isReadOnly: boolean) {
     this.#channels.isReadOnly = isReadOnly
+  }
+
+  /** Whether time limits begin again while DingoDB elects a leader, as long jobs need it. The default is false. */
+  get waitsForElections(): boolean {
+    return this.#core.coordinators.waitsForElections
+  }
+
+  set waitsForElections(waitsForElections: boolean) {
+    this.#core.coordinators.waitsForElections = waitsForElections
+  }
+
+  /**
+   * Returns a client that {@link waitsForElections}, and never reads the stores alone. It shares this client's channels and
+   * read-only mode, and `wrap` can delay its calls. Do not close it.
+   */
+  forLongJobs(wrap = (channels: RpcChannels): RpcChannels => channels): ClusterClient {
+    const { identity, elections } = this
+    const client = new ClusterClient(
+      { ...this.#options, identity, elections, channels: wrap(this.#channels) },
+      this.#channels,
+    )
+    client.knownCoordinators = this.knownCoordinators
+    client.waitsForElections = true
+    return client
+  }
+
+  /** Starts the time limit of work that consists of several operations. @throws SandboxError CLIENT_CLOSED */
+  deadline(timeoutMs: number): Deadline {
+    return this.#core.deadline({ timeoutMs })
   }
 
   /** Returns a read-only client over this client's channels, whose calls `wrap` can observe. Do not close it. */

@@ -1,5 +1,6 @@
 import type { Clock, NodeSecrets, Random } from '#base/env'
 import { ClusterIdentity } from '../rpc/cluster-identity'
+import { ElectionWatch } from '../rpc/election-watch'
 import { GrpcChannels } from '../rpc/grpc/grpc-channels'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import { CheckedConnections, isChange, usesRows } from './checked-connections'
@@ -26,7 +27,10 @@ export function connectToCluster(
 ): ClusterClient {
   const { clock, random } = env
   const { identity = new ClusterIdentity(), timeoutMs = DEFAULT_TIMEOUT_MS } = options
-  const openClient = (channels: RpcChannels) => new ClusterClient({ ...options, identity, clock, random, channels })
+  // The check of a new connection needs the coordinators, so a job can meet their election there.
+  const elections = new ElectionWatch(clock, identity)
+  const openClient = (channels: RpcChannels) =>
+    new ClusterClient({ ...options, identity, elections, clock, random, channels })
   const readStores = async (channels: RpcChannels) => {
     const reader = openClient(channels)
     reader.knownCoordinators = client.knownCoordinators

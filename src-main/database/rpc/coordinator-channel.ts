@@ -18,6 +18,7 @@ import {
 import { Errno } from '#proto/dingodb/error_pb'
 import { wasCutShort } from './attempt-time'
 import { isOtherClusterError } from './cluster-identity'
+import type { ElectionWatch } from './election-watch'
 import { callCancelled, deadlineExceeded, methodName } from './errors/call-errors'
 import { dingoErrorHints, errnoOf } from './errors/dingo-error'
 import { responseError, type FallibleResponse } from './errors/response-error'
@@ -34,6 +35,8 @@ export interface CoordinatorChannelOptions {
   readonly random: Random
   /** The time limit for all attempts together. Default 10 s. */
   readonly timeoutMs?: number
+  /** Receives the reports of elections. */
+  readonly elections?: ElectionWatch
 }
 
 export interface CoordinatorCallOptions extends Pick<CallOptions, 'budget' | 'onLeftOut'> {
@@ -51,6 +54,8 @@ export interface CoordinatorCallOptions extends Pick<CallOptions, 'budget' | 'on
 }
 
 const ATTEMPTS_BEFORE_BACKOFF = 2
+/** The smallest number of coordinators that can replace their leader. The user may have given fewer. */
+const MIN_ELECTING_COORDINATORS = 3
 const MIN_BACKOFF_MS = 50
 const MAX_BACKOFF_MS = 500
 /** The maximum number of announced coordinators to try. A cluster has only a few, but they can announce any number. */
@@ -60,6 +65,9 @@ export const MAX_COORDINATORS_ASKED = 16
 export class CoordinatorChannel {
   /** While this is set, it answers all calls in place of the coordinators. */
   substitute: Pick<CoordinatorChannel, 'call'> | undefined
+  /** Whether time limits begin again during an election; see election-watch.ts. */
+  waitsForElections = false
+  readonly #elections: ElectionWatch | undefined
   readonly #channels: RpcChannels
   readonly #addresses: readonly string[]
   readonly #clock: Clock
@@ -89,7 +97,13 @@ export class CoordinatorChannel {
     this.#timeoutMs = options.timeoutMs ?? 10_000
     this.#firstContact = new FirstContact(options.addresses)
     this.#leaderSearch = new LeaderSearch(options.clock)
-    this.#group = { id: 0, voters: options.addresses, ask: (voter, timeoutMs) => this.#askOrFallBack(voter, timeoutMs) }
+    this.#elections = options.elections
+    this.#group = {
+      id: 0,
+      voters: options.addresses,
+      ask: (voter, timeoutMs) => this.#askOrFallBack(voter, timeoutMs),
+      onNoLeader: () => this.#reportElection(),
+    }
     this.#assumedLeader = options.addresses[0]
   }
 
@@ -127,7 +141,9 @@ export class CoordinatorChannel {
   ): Promise<MessageShape<Output>> {
     const { timeoutMs = this.#timeoutMs, signal, traceId, idempotent = true, isLarge = false } = options
     const { onSlice, budget, onLeftOut } = options
-    const deadlineMs = this.#clock.monotonicMs() + timeoutMs
+    const startMs = this.#clock.monotonicMs()
+    const elections = this.waitsForElections ? this.#elections : undefined
+    const deadlineMs = () => (elections?.countFrom(startMs) ?? startMs) + timeoutMs
     // Leadership is not rechecked during a traced call, which may be paused for long, or during a large one, whose
     // response would delay the check.
     const untimed = traceId !== undefined
@@ -140,7 +156,7 @@ export class CoordinatorChannel {
     for (;;) {
       if (signal?.aborted === true) throw callCancelled(address, methodName(method))
       if (this.substitute !== undefined && !mayBeDone) return this.substitute.call(method, request)
-      const remainingMs = Math.ceil(deadlineMs - this.#clock.monotonicMs())
+      const remainingMs = Math.ceil(deadlineMs() - this.#clock.monotonicMs())
       if (remainingMs <= 0) {
         const lastError = failure ?? deadlineExceeded(address, methodName(method), timeoutMs)
         throw this.#timeoutError(methodName(method), lastError, mayBeDone)
@@ -187,8 +203,22 @@ export class CoordinatorChannel {
       const hintedLeader = leaderHintOf(failure)
       if (hintedLeader !== undefined && hintedLeader !== address) this.#leaderAddress = hintedLeader
       // Back off, because coordinators can keep redirecting to each other, or to a leader that is gone.
-      if (++failureCount > ATTEMPTS_BEFORE_BACKOFF) await this.#backOff(failureCount, deadlineMs, signal)
+      if (++failureCount > ATTEMPTS_BEFORE_BACKOFF) {
+        // DingoDB elects the leader of its timestamps separately, so a search can find a leader that refuses this call.
+        if (errnoOf(failure) === Errno.ERAFT_NOTLEADER) this.#reportElection()
+        await this.#backOff(failureCount, deadlineMs(), signal)
+      }
+      // No search has run during a large call, so only this one can show that its leader is lost.
+      if (elections !== undefined && isLarge && failure?.code === 'RPC_DEADLINE_EXCEEDED') {
+        const { leader: nextLeader = address } = await this.#leaderSearch.find(this.#group, undefined, signal)
+        if (nextLeader !== address) elections.report()
+      }
     }
+  }
+
+  #reportElection(): void {
+    const count = Math.max(this.#members.length, this.#addresses.length, MIN_ELECTING_COORDINATORS)
+    if (this.#reports.mayElect(count)) this.#elections?.report()
   }
 
   #timeoutError(method: string, lastError: SandboxError, mayBeDone: boolean): SandboxError {

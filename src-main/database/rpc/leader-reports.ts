@@ -16,14 +16,26 @@ type CoordinatorReport =
  */
 export class LeaderReports {
   readonly #reportsByAddress = new Map<string, CoordinatorReport>()
+  #hasMetLeader = false
 
   /** Whether a coordinator has answered as leader, and has not failed since. */
   get hasLeader(): boolean {
     return [...this.#reportsByAddress.values()].some(({ kind }) => kind === 'answers')
   }
 
+  /** Whether a follower answers, and nothing rules out an election among this number of coordinators. */
+  mayElect(coordinatorCount: number): boolean {
+    const reports = [...this.#reportsByAddress.values()]
+    if (2 * reports.filter(({ kind }) => kind === 'down').length >= coordinatorCount) return false
+    // If no leader has ever answered, the address of the one that is named more likely does not work from here.
+    const isLost = (leader: string | undefined) =>
+      this.#hasMetLeader || leader === undefined || this.#reportsByAddress.get(leader)?.kind === 'down'
+    return reports.some((report) => report.kind === 'follows' && isLost(report.leader))
+  }
+
   /** Records that a coordinator responded as leader, and drops the earlier reports, which are now stale. */
   recordLeader(address: string): void {
+    this.#hasMetLeader = true
     this.#reportsByAddress.clear()
     this.#setReport(address, { kind: 'answers' })
   }

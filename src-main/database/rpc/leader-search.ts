@@ -26,8 +26,8 @@ export interface VoterGroup {
    * @throws SandboxError ERAFT_NOTLEADER, RPC_UNAVAILABLE or RPC_DEADLINE_EXCEEDED if asking again may help; any other error if not
    */
   ask(voter: string, timeoutMs: number): Promise<string>
-  /** Called after each round without a leader. */
-  onNoLeader?(): void
+  /** Called after each round without a leader, with the number of voters that have answered that they do not lead. */
+  onNoLeader?(followerCount: number): void
 }
 
 /** The result of a search for a group's leader. */
@@ -139,7 +139,7 @@ export class LeaderSearch {
         return
       } catch (thrown) {
         const failure = SandboxError.from(thrown)
-        this.#roundsByGroupId.get(group.id)?.recordFailure(failure)
+        this.#roundsByGroupId.get(group.id)?.recordFailure(voter, failure)
         if (!isTemporary(failure)) return
       }
       await round.waitForResult(backoffMs)
@@ -159,6 +159,7 @@ class PollRound {
   readonly #clock: Clock
   readonly #startedAtMs: number
   readonly #timer: Timer
+  readonly #followers = new Set<string>()
   readonly #waiters = new Set<() => void>()
   #failure: SandboxError | undefined
   #result: Omit<LeaderSearchResult, 'failure'> | undefined
@@ -170,7 +171,7 @@ class PollRound {
     this.#startedAtMs = clock.monotonicMs()
     this.#timer = clock.setTimer(ROUND_MS, () => {
       this.end({})
-      group.onNoLeader?.()
+      group.onNoLeader?.(this.#followers.size)
     })
   }
 
@@ -192,7 +193,8 @@ class PollRound {
   }
 
   /** Records a failure, but keeps a follower's answer, which says more about the group than an unreachable voter. */
-  recordFailure(failure: SandboxError): void {
+  recordFailure(voter: string, failure: SandboxError): void {
+    if (isNotLeaderError(failure)) this.#followers.add(voter)
     if (!isNotLeaderError(this.#failure)) this.#failure = failure
   }
 

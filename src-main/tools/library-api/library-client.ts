@@ -34,15 +34,20 @@ export interface LibraryConnection extends Pick<RemoteSteppingOptions, 'coordina
   readonly client: ClusterClient
   /** Set unless this process runs the cluster. */
   readonly remote?: { readonly version: string | undefined } | undefined
+  /** Whether scans and writes of many rows wait for DingoDB's elections. Default: false. */
+  readonly waitsForElections?: boolean
 }
 
 /** Returns the library's client for a real or a simulated cluster. */
 export function openLibraryClient(connection: LibraryConnection): Client {
   const { client, remote } = connection
-  const reader = new ClusterReader(remote ? { kind: 'remote', client, ...remote } : { kind: 'local', client })
+  const readerOf = (client: ClusterClient) =>
+    new ClusterReader(remote ? { kind: 'remote', client, ...remote } : { kind: 'local', client })
+  const reader = readerOf(client)
   const traces = new SerialQueue()
   const parts: TableParts = {
     reader,
+    jobReader: connection.waitsForElections === true ? readerOf(client.forLongJobs()) : reader,
     droppedIds: new Set(),
     // Only one program at a time can trace a cluster.
     trace: (request) => traces.run(() => runTrace(connection, request)),

@@ -58,6 +58,8 @@ import { TableScan } from './table-scan'
 /** The state that all tables of one client share. */
 export interface TableParts {
   readonly reader: ClusterReader
+  /** The reader for scans and writes of many rows. */
+  readonly jobReader: ClusterReader
   /** The tables that this client has dropped. DingoDB's stores accept their rows for up to another minute. */
   readonly droppedIds: Set<number>
   /** Runs a request with tracing. @throws the error of the request */
@@ -172,7 +174,7 @@ export class LibraryTable implements Table {
     const pairs: KeyValue[] = []
     for (const write of writes)
       pairs.push({ key: await this.#whileExisting(findKeyToChange(this.#reader, write)), value: write.value })
-    return this.#change(writePairs(this.#reader.client, pairs, ttlMs))
+    return this.#change(writePairs(this.#parts.jobReader.client, pairs, ttlMs))
   }
 
   async get(key: Bytes): Promise<Uint8Array | undefined> {
@@ -336,7 +338,7 @@ export class LibraryTable implements Table {
     read: ScanReader,
     convert: (pair: KeyValue) => Item,
   ): AsyncIterableIterator<Item> {
-    const scan = new TableScan(this.#reader, this.#definition, optionsOf())
+    const scan = new TableScan(this.#parts.jobReader, this.#definition, optionsOf())
     try {
       for await (const page of read(scan))
         for (const { key, value } of page) yield convert({ key: key.subarray(PARTITION_PREFIX_LENGTH), value })

@@ -152,7 +152,7 @@ export interface ClusterNode {
 export interface ConnectOptions {
   /** Whether the client may change the cluster. Without it, a change fails with CLIENT_READ_ONLY. Default: false. */
   readonly allowChanges?: boolean | undefined
-  /** The time limit of each operation. Default: 10,000. */
+  /** The time limit of each operation. Default: 10,000, and scans, `putMany` and `putRows` also wait for DingoDB's elections. */
   readonly timeoutMs?: number | undefined
   /** The addresses to use in place of those that nodes announce, such as `{ '172.17.0.2:20001': '127.0.0.1:20001' }`. */
   readonly addresses?: Readonly<Record<string, string>> | undefined

@@ -9,7 +9,7 @@ import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { LostWriteDetector } from './steps/lost-write-detector'
 
-/** The time for retrying a batch, in multiples of the client's timeout: an election can take longer than one. */
+/** The time for retrying a batch, in multiples of the client's timeout: an attempt can spend one on a node that hangs. */
 const RETRY_TIMEOUT_MULTIPLIER = 2
 const INITIAL_BACK_OFF_MS = 100
 const MAX_BACK_OFF_MS = 1_000
@@ -40,10 +40,12 @@ export class ImportRecovery {
    * @throws SandboxError CLIENT_OUTCOME_UNKNOWN or CLIENT_STILL_LOCKED if any attempt threw it, and otherwise the last error
    */
   async retry<Result>(
-    { clock, timeoutMs }: ClusterClient,
+    client: ClusterClient,
     attempt: (failure: SandboxError | undefined) => Promise<Result>,
   ): Promise<Result> {
+    const { clock } = client
     const startedMs = clock.monotonicMs()
+    const deadline = client.deadline(client.timeoutMs * RETRY_TIMEOUT_MULTIPLIER)
     const failures: SandboxError[] = []
     for (;;) {
       try {
@@ -52,7 +54,7 @@ export class ImportRecovery {
         if (!isNodeOutage(thrown)) throw thrown
         failures.push(thrown)
         const elapsedMs = clock.monotonicMs() - startedMs
-        if (elapsedMs >= timeoutMs * RETRY_TIMEOUT_MULTIPLIER || this.#signal?.aborted === true) {
+        if (deadline.remainingMs <= 0 || this.#signal?.aborted === true) {
           const reason = failures.find((failure) => failure.code === 'CLIENT_STILL_LOCKED') ?? thrown
           const { code } = failures.find((failure) => MAYBE_WRITTEN_CODES.has(failure.code)) ?? thrown
           const gaveUpMessage = text('tableErrors.importGaveUp', { seconds: Math.ceil(elapsedMs / 1_000) })

@@ -3,7 +3,11 @@ import type { FakeDingoDB } from './fake-dingodb'
 import { VECTOR_REGION_ID, type FakeIndex } from './fake-indexes'
 import type { FakeNode } from './fake-node'
 
-// The times are those of real clusters: a new leader after 12 s, a report every 18 s, a store offline after a minute.
+// The times are those of real clusters: a report every 18 s, and a store offline after a minute. Elections follow
+// election_timeout_s in dingo-store's conf/*.template.yaml, which is 15 for stores and 30 for coordinators. braft's followers forget
+// their leader a second after that (FollowerLease::expired), but notice it only at the next tick of a timer with the same period
+// (NodeImpl::handle_election_timeout). So stores took 16 to 26 s, and coordinators need 31 to 62 s. Restarted stores begin
+// with a timeout of 3 to 8 s (RaftStoreEngine::Recover).
 
 type Change = (cluster: FakeDingoDB) => Promise<void> | void
 
@@ -86,11 +90,11 @@ function changeIndex(cluster: FakeDingoDB, change: Partial<FakeIndex>): void {
 }
 
 /** What follows the loss of one store of three. */
-const failover: Timeline = { 8: loseLeaders, 12: electLeaders, 14: sendReports, 70: repairNodes }
+const failover: Timeline = { 16: loseLeaders, 26: electLeaders, 28: sendReports, 70: repairNodes }
 
 /** What follows the loss of a majority of stores. */
 const noMajority: Timeline = {
-  8: loseLeaders,
+  16: loseLeaders,
   18: sendReports,
   70: repairNodes,
   79: electLeaders,
@@ -138,13 +142,13 @@ export const outages = {
       giveAllDuties(cluster, 1)
       return kill(cluster, cluster.coordinators.slice(1, 2))
     },
-    8: (cluster) => {
+    31: (cluster) => {
       electCoordinator(cluster, -1)
     },
-    12: (cluster) => {
+    40: (cluster) => {
       electCoordinator(cluster, 0)
     },
-    25: repairNodes,
+    70: repairNodes,
   },
   // The survivor says that it leads until long after it has lost its majority.
   'two-coordinators-killed': {
@@ -193,6 +197,28 @@ export function repairedAt(outage: Outage, repairSecond: number): Timeline {
   }
   return timeline
 }
+
+/**
+ * The slowest elections, in which the first round has split the votes. A candidate then waits for another election timeout
+ * (NodeImpl::handle_vote_timeout). The lost node stays down.
+ */
+export const secondRounds = {
+  'store-killed': { 0: outages['store-killed'][0], 16: loseLeaders, 49: electLeaders, 51: sendReports },
+  'store-suspended': { 0: outages['store-suspended'][0], 16: loseLeaders, 49: electLeaders, 51: sendReports },
+  'leading-coordinator-killed': {
+    0: outages['leading-coordinator-killed'][0],
+    31: outages['leading-coordinator-killed'][31],
+    94: outages['leading-coordinator-killed'][40],
+  },
+  'leading-coordinator-suspended': {
+    0: (cluster) => {
+      giveAllDuties(cluster, 1)
+      suspend(cluster, cluster.coordinators[1]!)
+    },
+    31: outages['leading-coordinator-killed'][31],
+    94: outages['leading-coordinator-killed'][40],
+  },
+} satisfies Record<string, Timeline>
 
 /** The changes of a timeline, the earliest first. */
 export const changesOf = (timeline: Timeline) =>

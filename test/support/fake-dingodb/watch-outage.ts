@@ -16,12 +16,12 @@ export type HealthProbes = Readonly<Record<string, () => Promise<Said>>>
 
 /** The long outages last a minute, so they are repaired early. With `THOROUGH=1`, they are played in full. */
 const earlyRepairs: Partial<Record<Outage, number>> = {
-  'store-killed': 16,
-  'store-suspended': 16,
+  'store-killed': 29,
+  'store-suspended': 29,
   'store-unreachable': 20,
   'two-stores-killed': 20,
   'raft-ports-cut': 20,
-  'leading-coordinator-killed': 14,
+  'leading-coordinator-killed': 42,
   'two-coordinators-killed': 65,
 }
 

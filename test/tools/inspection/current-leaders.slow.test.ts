@@ -100,7 +100,7 @@ describe('the leaders of a DingoDB cluster', () => {
 
   it('count as soon as they are elected, before the coordinators know them', async () => {
     const { cluster, concerns } = await setUp()
-    await jumpIntoOutage(cluster, 'store-killed', 13)
+    await jumpIntoOutage(cluster, 'store-killed', 27)
     expect(await concerns()).toMatchObject({ 'no-leader': 0 })
   })
 

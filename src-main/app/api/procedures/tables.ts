@@ -161,10 +161,11 @@ export const keyspaceRouter = router({
   /** Works like `page`, but returns only the rows that match, and how many were read. `rowsBefore` counts all rows. */
   filteredPage: clusterProcedure
     .input(pageRequest.extend({ tableId: id, where }))
-    .query(async ({ ctx: { cluster, reader }, input }) => {
-      const table = await findTableById(cluster, input.tableId)
+    .query(async ({ ctx: { cluster, reader }, input, signal }) => {
+      const job = await cluster.forLongJob(signal)
+      const table = await findTableById(job, input.tableId)
       const filter = new TableFilter(table, parseConditions(input.where))
-      const page = await readPairs(cluster.writer, await cluster.catalogue(), {
+      const page = await readPairs(job.client, await job.catalogue(), {
         ...input,
         filter,
         pace: paceOfFilter(reader),
@@ -190,6 +191,8 @@ export const keyspaceRouter = router({
   rowText: clusterProcedure
     .input(z.strictObject({ key: keyBytes, value, isCut: z.boolean() }))
     .query(({ ctx, input }) => rowTextOf(input, ctx.reader.lastNames, input.isCut)),
+  /** Says for which election exports, imports and filters wait, or returns null. It calls no node. */
+  waitReason: clusterProcedure.query(({ ctx }) => ctx.cluster.waitReason ?? null),
   /** Returns the next chunk of a file with all rows of a table. */
   exportRows: clusterProcedure
     .input(
@@ -205,8 +208,9 @@ export const keyspaceRouter = router({
     )
     .query(async ({ ctx: { cluster, reader }, input: { tableId, format, from, extras, ...options }, signal }) => {
       const pace = options.where === undefined ? 'ahead' : paceOfFilter(reader)
-      const table = await findTableById(cluster, tableId)
-      return exportRows(cluster.writer, await cluster.catalogue(), table, format, from, extras, {
+      const job = await cluster.forLongJob(signal)
+      const table = await findTableById(job, tableId)
+      return exportRows(job.client, await job.catalogue(), table, format, from, extras, {
         ...options,
         pace,
         signal,
@@ -235,10 +239,11 @@ export const keyspaceRouter = router({
       }),
     )
     .mutation(async ({ ctx: { cluster }, input: { tableId, rows, importId, ...options } }) => {
-      const table = await findTableById(cluster, tableId)
+      const job = await cluster.forLongJob()
+      const table = await findTableById(job, tableId)
       assertTableWritable(table)
       const recovery = options.isDry ? new ImportRecovery() : cluster.recoveryOf(importId)
-      const rejectedRows = await importRows(cluster.writer, table, rows, { ...options, recovery })
+      const rejectedRows = await importRows(job.client, table, rows, { ...options, recovery })
       return rejectedRows.map(({ line, error }) => ({ line, error: error.serialize() }))
     }),
   put: clusterProcedure

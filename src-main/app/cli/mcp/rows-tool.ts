@@ -11,7 +11,7 @@ import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catal
 import { findTable } from '#tools/operations/find-table'
 import { createRowWriter } from '#tools/row-files/common/write-rows'
 import { fileTableOf, rowOfPair } from '#tools/row-files/row-files'
-import { withClient } from '../connection'
+import { asLongJob, withClient } from '../connection'
 import { incompleteResultError, readByRegion } from '../rows/pairs-by-region'
 import { filterProgress, isRemote } from '../rows/where-option'
 import { quoteUntrusted } from './format-tool-result'
@@ -45,46 +45,51 @@ export const filterRowsTool = ({ options }: McpSettings) =>
     },
     source: 'cluster',
     run: ({ table: name, where, limit, readAll }, context) =>
-      withClient(context, options, 'reads', async (client, { reader }) => {
-        const { signal, output } = context
-        const table = await findTable(reader, name, undefined)
-        expectDefinition(client, table)
-        const conditions = parseConditions(where)
-        const filter = new TableFilter(table, conditions)
-        const pace = (await isRemote(client, options, signal)) ? 'gentle' : 'ahead'
-        if (pace === 'gentle' && !readAll)
-          filter.confirm = () =>
-            Promise.reject(stoppedFilterError('To read them anyway, ask the user, and then set readAll.'))
-        const ranges = filter.ranges(client)
-        const required = rangesOfTables([table])
-        const snapshot = client.open(ClusterSnapshot, 'copy', { ranges, required })
-        const writer = createRowWriter('json', fileTableOf(table))
-        const lineOf = (pair: ExpiringPair) =>
-          quoteUntrusted(writer.row(rowOfPair(table, pair) ?? []).trimEnd(), MAX_ROW_LENGTH)
-        const rows: string[] = []
-        let matches = 0
-        const readOptions = { snapshot, required, filter, pace, signal, onRegion: () => undefined } as const
-        const failures = await readByRegion(client, await reader.catalogue(), ranges, readOptions, (page) => {
-          for (const pair of page.slice(0, limit - rows.length)) rows.push(lineOf(pair))
-          output.progress(filterProgress(filter, (matches += page.length)))
-          return Promise.resolve()
-        })
-        if (failures.length > 0) throw incompleteResultError(failures)
-        const check = foldersOf(client)
-          ? await checkRead(client, snapshot, ranges, { names: await reader.catalogue(), signal })
-          : await checkListedRows(client, snapshot, { signal })
-        const { undecidedRows: count } = filter
-        const notes = [...(check?.notes ?? []), ...(count > 0 ? [text('filter.undecided', { count })] : [])]
-        const shown = rows.length < matches ? ` Only ${rows.length} shown.` : ''
-        const asRead = matches === 0 ? [`The filter was read as: ${formatConditions(conditions)}`] : []
-        return {
-          lines: [
-            ...notes.map((note) => english(note)),
-            `${filterProgress(filter, matches)}.${shown}`,
-            ...rows,
-            ...asRead,
-          ],
-          next: [],
-        }
-      }),
+      withClient(
+        asLongJob(context, (reason) => context.output.progress(reason)),
+        options,
+        'reads',
+        async (client, { reader }) => {
+          const { signal, output } = context
+          const table = await findTable(reader, name, undefined)
+          expectDefinition(client, table)
+          const conditions = parseConditions(where)
+          const filter = new TableFilter(table, conditions)
+          const pace = (await isRemote(client, options, signal)) ? 'gentle' : 'ahead'
+          if (pace === 'gentle' && !readAll)
+            filter.confirm = () =>
+              Promise.reject(stoppedFilterError('To read them anyway, ask the user, and then set readAll.'))
+          const ranges = filter.ranges(client)
+          const required = rangesOfTables([table])
+          const snapshot = client.open(ClusterSnapshot, 'copy', { ranges, required })
+          const writer = createRowWriter('json', fileTableOf(table))
+          const lineOf = (pair: ExpiringPair) =>
+            quoteUntrusted(writer.row(rowOfPair(table, pair) ?? []).trimEnd(), MAX_ROW_LENGTH)
+          const rows: string[] = []
+          let matches = 0
+          const readOptions = { snapshot, required, filter, pace, signal, onRegion: () => undefined } as const
+          const failures = await readByRegion(client, await reader.catalogue(), ranges, readOptions, (page) => {
+            for (const pair of page.slice(0, limit - rows.length)) rows.push(lineOf(pair))
+            output.progress(filterProgress(filter, (matches += page.length)))
+            return Promise.resolve()
+          })
+          if (failures.length > 0) throw incompleteResultError(failures)
+          const check = foldersOf(client)
+            ? await checkRead(client, snapshot, ranges, { names: await reader.catalogue(), signal })
+            : await checkListedRows(client, snapshot, { signal })
+          const { undecidedRows: count } = filter
+          const notes = [...(check?.notes ?? []), ...(count > 0 ? [text('filter.undecided', { count })] : [])]
+          const shown = rows.length < matches ? ` Only ${rows.length} shown.` : ''
+          const asRead = matches === 0 ? [`The filter was read as: ${formatConditions(conditions)}`] : []
+          return {
+            lines: [
+              ...notes.map((note) => english(note)),
+              `${filterProgress(filter, matches)}.${shown}`,
+              ...rows,
+              ...asRead,
+            ],
+            next: [],
+          }
+        },
+      ),
   })

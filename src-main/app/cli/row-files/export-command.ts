@@ -8,7 +8,7 @@ import { findTable } from '#tools/operations/find-table'
 import type { OperatedCluster } from '#tools/operations/operated-cluster'
 import { formatOfFile, type RowFileFormat } from '#tools/row-files/common/file-table'
 import { defineCommand, type CommandContext } from '../command'
-import { withClient } from '../connection'
+import { asLongJob, withClient } from '../connection'
 import { readByRegion } from '../rows/pairs-by-region'
 import { conditionsOf, paceOf, reportFilter, WHERE_HELP } from '../rows/where-option'
 import { findVectorTableToRead } from '../tables/read-vector-table'
@@ -44,7 +44,7 @@ missing keys. Without the folder of a coordinator, the columns are unknown, and 
     const form = { format, isExact: options.exact }
     let exportPromise: Promise<number> | undefined
     try {
-      return await withClient(context, options, 'reads', (_client, { reader }) => {
+      return await withClient(asLongJob(context), options, 'reads', (_client, { reader }) => {
         exportPromise = exportTable(reader, name, form, options, context)
         return exportPromise
       })

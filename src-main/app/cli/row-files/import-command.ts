@@ -25,7 +25,7 @@ import { inBatches } from '#tools/row-files/common/row-batches'
 import { rowKeyChecksum } from '#tools/row-files/common/row-key'
 import { fileTableOf } from '#tools/row-files/row-files'
 import { defineCommand, exitStatus, markPartlyDone, printResult, withHint, type CommandContext } from '../command'
-import { withClient } from '../connection'
+import { asLongJob, withClient } from '../connection'
 import { writingOptions } from '../options'
 import { detectedDialectArguments, readDialectOptions, withOptionHint } from './dialect-options'
 import { creationOptions, importOptions, rowOptions, type ImportOptions } from './file-options'
@@ -97,24 +97,29 @@ async function runImport(
   if (plan !== undefined && isDry) return printImportResult(name, plan.counts, options, context)
   let partialResult: BatchImportResult | undefined
   try {
-    return await withClient(context, options, isDry ? 'reads' : 'writes', async (_client, { reader, cluster }) => {
-      if (plan !== undefined) {
-        await createPlannedTable(cluster, plan, options, context)
-        partialResult = { end: 'failed', error: undefined, accepted: 0, refused: 0, doneLine: 0, sentLine: 0 }
-      }
-      const table = await findTableToFill(cluster, name, options.schema)
-      const dialect = plan?.dialect ?? (await dialectFor(table, source))
-      const fed = await importFile(reader, table, source, dialect, options, context)
-      if (fed.end === 'finished') {
-        partialResult = undefined
-        return printImportResult(shortName(table), fed, options, context)
-      }
-      // An error before the first batch is about the file or the options.
-      const hasBegun = fed.end === 'stopped' || fed.sentLine >= (source.fromLine ?? 1)
-      if (hasBegun && !isDry) partialResult = fed
-      const error = fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was interrupted.')
-      throw hasBegun && isDry ? markPartlyDone(error) : error
-    })
+    return await withClient(
+      asLongJob(context),
+      options,
+      isDry ? 'reads' : 'writes',
+      async (_client, { reader, cluster }) => {
+        if (plan !== undefined) {
+          await createPlannedTable(cluster, plan, options, context)
+          partialResult = { end: 'failed', error: undefined, accepted: 0, refused: 0, doneLine: 0, sentLine: 0 }
+        }
+        const table = await findTableToFill(cluster, name, options.schema)
+        const dialect = plan?.dialect ?? (await dialectFor(table, source))
+        const fed = await importFile(reader, table, source, dialect, options, context)
+        if (fed.end === 'finished') {
+          partialResult = undefined
+          return printImportResult(shortName(table), fed, options, context)
+        }
+        // An error before the first batch is about the file or the options.
+        const hasBegun = fed.end === 'stopped' || fed.sentLine >= (source.fromLine ?? 1)
+        if (hasBegun && !isDry) partialResult = fed
+        const error = fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was interrupted.')
+        throw hasBegun && isDry ? markPartlyDone(error) : error
+      },
+    )
   } catch (thrown) {
     // The hint on how to continue is added only here, so that it follows the advice that `withClient` appends.
     if (partialResult === undefined) throw thrown

@@ -19,7 +19,7 @@ import { findTable } from '#tools/operations/find-table'
 import { bytesJson } from '#tools/row-files/common/cell-json'
 import { expiryJson } from '#tools/row-files/common/extra-columns'
 import { defineCommand, OUTPUT_BUFFER_CHARACTERS, type Output } from '../command'
-import { withTable } from '../connection'
+import { asLongJob, withTable } from '../connection'
 import { clusterOptions } from '../options'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import {
@@ -88,7 +88,7 @@ A list of rows compares them for each whole region that has returned fewer rows 
     const conditions = conditionsOf(options)
     if (conditions === undefined) options.refuseTogether('scalars', ['keys', 'count'])
     const limit = options.limit ?? Infinity
-    return withTable(context, options, 'reads', async (client, { cluster }) => {
+    return withTable(asLongJob(context), options, 'reads', async (client, { cluster }) => {
       const scalarUse = conditions ? 'needed' : options.keys || options.count ? 'unused' : 'printed'
       const vectorTable = await findVectorTableToRead(cluster, options.table, scalarUse, options, context)
       if (vectorTable !== undefined)

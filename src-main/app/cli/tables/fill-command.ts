@@ -3,7 +3,7 @@ import { pluralize } from '#base/strings/pluralize'
 import { findWritableTable } from '#tools/operations/find-table'
 import { putRow } from '#tools/operations/rows'
 import { defineCommand, printResult } from '../command'
-import { withClient } from '../connection'
+import { asLongJob, withClient } from '../connection'
 import { schemaOption, writingOptions } from '../options'
 
 const DEFAULT_ROWS = 3_000
@@ -23,7 +23,7 @@ existing rows with these keys are replaced. Each row is a request of its own, so
     const rows = options.rows ?? DEFAULT_ROWS
     const clientCount = options.clients ?? 1
     const { signal, output } = context
-    return withClient(context, options, 'writes', async (_client, { cluster }) => {
+    return withClient(asLongJob(context), options, 'writes', async (_client, { cluster }) => {
       const table = await findWritableTable(cluster, name, options.schema)
       if (table.rows !== undefined || table.vectors !== undefined) {
         throw usageError(`The table ${name} has columns or vectors.`, 'Create one without them: "table create NAME".')

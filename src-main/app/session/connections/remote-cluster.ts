@@ -5,14 +5,20 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import { CheckedConnections, isChange, usesRows } from '#database/client/checked-connections'
 import { ClusterClient } from '#database/client/cluster-client'
 import { fingerprintOf, isSameCluster, mayBeSameCluster, type Fingerprint } from '#database/client/cluster-fingerprint'
-import { namesCoordinators, needsCoordinatorsError } from '#database/client/common/coordinator-outage'
+import {
+  mayElect,
+  namesCoordinators,
+  needsCoordinatorsError,
+  outageOf,
+} from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
 import type { KnownStore, Store } from '#database/model/store'
 import { isSameTag } from '#database/rpc/cluster-identity'
+import { MAX_ELECTION_MS } from '#database/rpc/election-watch'
 import { methodName, nodeUnavailable } from '#database/rpc/errors/call-errors'
 import { needsSecret } from '#database/rpc/node-access'
-import type { RpcChannels } from '#database/rpc/rpc-channel'
+import { wrapChannels, type RpcChannels } from '#database/rpc/rpc-channel'
 import { text } from '#locales/app/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import type { RemoteSource } from '#tools/inspection/cluster-source'
@@ -44,6 +50,8 @@ const MAX_METRICS_BYTES = 16 * 1024 * 1024
 /** The number of stores that are probed for InspectionService. All nodes usually have the same configuration. */
 const MAX_PROBES = 3
 
+const ELECTION_POLL_MS = 500
+
 /**
  * A connection to a cluster that this program does not run. It is read-only until {@link allowWriting}. {@link check}
  * detects a lost connection, and reconnects. While no coordinator leads, it reads from the stores alone.
@@ -73,6 +81,8 @@ export class RemoteCluster implements RemoteSource {
   /** The monotonic time of the last response from a coordinator. */
   #lastResponseAtMs = Number.NEGATIVE_INFINITY
   #isClosed = false
+  /** The monotonic time at which the connection last lost its coordinators. */
+  #lostAtMs = -Infinity
   /** Whether the last coordinators that answered were those of another cluster. Its stores cannot show that. */
   #isOtherCluster = false
   #failedLogins = 0
@@ -226,6 +236,33 @@ export class RemoteCluster implements RemoteSource {
     return this.#disconnectReason === undefined && !this.#isClosed
   }
 
+  /** Whether the connection has lost its coordinators a short time ago, and they may be electing a leader. */
+  get #isElecting(): boolean {
+    if (this.#isClosed || this.#parts.clock.monotonicMs() - this.#lostAtMs > MAX_ELECTION_MS) return false
+    const reason = this.#disconnectReason
+    const outage = reason === undefined ? this.#fallback?.outage : outageOf(reason)
+    if (outage !== undefined) return mayElect(outage)
+    return reason !== undefined && ('leader' in reason.details || 'isLeaderless' in reason.details)
+  }
+
+  /** Waits while DingoDB's coordinators elect a leader, during which the connection refuses calls. @throws SandboxError CANCELLED */
+  async awaitElection(signal?: AbortSignal): Promise<void> {
+    while (this.#isElecting) {
+      this.client.elections.report()
+      await this.#parts.clock.sleep(ELECTION_POLL_MS, signal)
+    }
+  }
+
+  /** Returns a client for exports, imports and filters, whose calls wait for elections. */
+  openJobClient(): ClusterClient {
+    return this.client.forLongJobs((channels) =>
+      wrapChannels(channels, (channel) => async (method, request, options) => {
+        await this.awaitElection(options?.signal)
+        return channel.unary(method, request, options)
+      }),
+    )
+  }
+
   /** Closes the client and the route. It may be called twice. */
   async close(): Promise<void> {
     this.#isClosed = true
@@ -310,6 +347,8 @@ export class RemoteCluster implements RemoteSource {
   }
 
   #setDisconnectReason(error: SandboxError | undefined): void {
+    if (this.#disconnectReason === undefined && this.#fallback === undefined)
+      this.#lostAtMs = this.#parts.clock.monotonicMs()
     const isSameError = error?.message === this.#disconnectReason?.message
     this.#disconnectReason = error
     if (!isSameError) this.#changes.fire()

@@ -1,6 +1,7 @@
 import type { Budget } from '#base/budget'
 import type { Clock, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { ElectionWatch } from '#database/rpc/election-watch'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import type { CallObserver } from './call-observer'
@@ -31,9 +32,16 @@ export class Deadline {
   readonly #isRequested: boolean | undefined
   readonly #budget: Budget | undefined
   readonly #clock: Clock
-  readonly #endsAtMs: number
+  readonly #startedAtMs: number
+  readonly #elections: ElectionWatch | undefined
 
-  constructor(clock: Clock, timeoutMs: number, options: Omit<OperationOptions, 'timeoutMs'> = {}) {
+  /** Starts the time limit. With `elections`, it begins again while one is running. */
+  constructor(
+    clock: Clock,
+    timeoutMs: number,
+    options: Omit<OperationOptions, 'timeoutMs'> = {},
+    elections?: ElectionWatch,
+  ) {
     const { signal, observer, traceId = observer?.traceId, isRequested } = options
     this.#clock = clock
     this.timeoutMs = timeoutMs
@@ -42,11 +50,21 @@ export class Deadline {
     this.observer = observer
     this.#isRequested = isRequested
     this.#budget = options.budget
-    this.#endsAtMs = clock.monotonicMs() + timeoutMs
+    this.#startedAtMs = clock.monotonicMs()
+    this.#elections = elections
+  }
+
+  get waitsForElections(): boolean {
+    return this.#elections !== undefined
+  }
+
+  /** The time that elections have added to the limit. */
+  get #addedMs(): number {
+    return this.#elections === undefined ? 0 : this.#elections.countFrom(this.#startedAtMs) - this.#startedAtMs
   }
 
   get remainingMs(): number {
-    return Math.max(0, this.#endsAtMs - this.#clock.monotonicMs())
+    return Math.max(0, this.#startedAtMs + this.timeoutMs + this.#addedMs - this.#clock.monotonicMs())
   }
 
   /** Returns the options for one call, which ends at the deadline or after `maxMs`. */
@@ -71,7 +89,10 @@ export class Deadline {
 
   /** Creates the CLIENT_TIMED_OUT error of an operation, which quotes its last failure. */
   timeoutError(lastFailure: unknown, operation: Text): SandboxError {
-    const message = text('requestErrors.timedOut', { what: operation, time: Math.round(this.timeoutMs) })
+    const message = text('requestErrors.timedOut', {
+      what: operation,
+      time: Math.round(this.timeoutMs + this.#addedMs),
+    })
     return new SandboxError('CLIENT_TIMED_OUT', [message, ...describeLastError(lastFailure)], {
       details: { timeoutMs: this.timeoutMs },
       cause: lastFailure,

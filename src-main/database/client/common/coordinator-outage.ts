@@ -21,6 +21,8 @@ export type CoordinatorOutage = Readonly<{
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */
   claimant?: string
+  /** Set if the coordinators are those of DingoDB, whose elections last longer than a command. */
+  electsSlowly?: true
   /** Set if the stores are read instead, so that their state is known. */
   fromStores?: {
     /** The stores that answer, but whose records could not be read. */
@@ -49,6 +51,10 @@ export function outageOf({ code, details }: Pick<SerializedSandboxError, 'code' 
 /** Whether an outage names any coordinator. If the user has only entered stores, the coordinators may well be running. */
 export const namesCoordinators = ({ answering, silent }: CoordinatorOutage): boolean =>
   answering.length + silent.length > 0
+
+/** Whether an outage may be only an election: more than half of the known coordinators answer, and they are DingoDB's. */
+export const mayElect = ({ answering, silent, claimant, electsSlowly }: CoordinatorOutage): boolean =>
+  electsSlowly === true && answering.length > silent.length && claimant === undefined
 
 /** Creates the error for work that the stores alone cannot do. */
 export const needsCoordinatorsError = (reason: Text = text('requestErrors.needsCoordinators')): SandboxError =>
@@ -127,6 +133,17 @@ function describeSilence(outage: CoordinatorOutage, nameOf: CoordinatorNamer) {
   if (knowsAll && 2 * empty.length >= answering.length + silent.length) {
     const advice = [text('conditions.lostMajority')]
     return { title: text('conditions.outage.noMajority'), effect, advice, steps: stepsFor('restore-backup', empty) }
+  }
+  if (mayElect(outage)) {
+    // If all of them answer, only time tells an election from broken links.
+    const next = text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.ifNoElection')
+    const nameAll = !knowsAll && silent.length === 0 ? [text('conditions.outage.nameAll')] : []
+    return {
+      title: text('conditions.outage.noLeader'),
+      effect,
+      advice: [text('conditions.outage.election'), next, ...nameAll],
+      steps: [...stepsFor('wait', answering), ...steps, ...stepsFor('repair-network', silent.length > 0 ? [] : answering)],
+    }
   }
   const isMinority = claimant !== undefined || silent.length + empty.length >= answering.length - empty.length
   const advice = [text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.connect')]

@@ -10,6 +10,7 @@ import { markCovered } from '#base/coverage-points'
 import type { Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { neededAttemptMs, wasCutShort } from '#database/rpc/attempt-time'
+import type { ElectionWatch } from '#database/rpc/election-watch'
 import { dingoError, isNotServed } from '#database/rpc/errors/dingo-error'
 import { responseError, throwIfError, type FallibleResponse } from '#database/rpc/errors/response-error'
 import type { LeaderSearch, VoterGroup } from '#database/rpc/leader-search'
@@ -76,6 +77,7 @@ export class RegionCaller {
   readonly #random: Random
   readonly #retryUnknown: boolean
   readonly #leaderSearch: LeaderSearch
+  readonly #elections: ElectionWatch
   readonly #watchesLeader: boolean
 
   constructor(options: {
@@ -84,11 +86,13 @@ export class RegionCaller {
     readonly random: Random
     readonly retryUnknown: boolean
     readonly leaders: LeaderSearch
+    readonly elections: ElectionWatch
     /** Whether a call that may be repeated stops waiting for its answer as soon as another voter leads. */
     readonly isWatched: boolean
   }) {
     this.#watchesLeader = options.isWatched
     this.#leaderSearch = options.leaders
+    this.#elections = options.elections
     this.#router = options.router
     this.#channels = options.channels
     this.#random = options.random
@@ -201,7 +205,8 @@ export class RegionCaller {
       if (entries.some(({ raftStatus }) => raftStatus?.raftState === RaftNodeState.STATE_LEADER)) return voter
       throw dingoError(Errno.ERAFT_NOTLEADER, text('requestErrors.noRegionLeader', { region: String(id) }))
     }
-    const onNoLeader = () => {
+    const onNoLeader = (followerCount: number) => {
+      if (2 * followerCount > voters.length) this.#elections.report(id)
       onLookUp?.()
       void this.#router.refresh(route)
     }
@@ -233,6 +238,12 @@ export class RegionCaller {
       // A missing method says nothing about the leader, and folders could not name it again.
       if (!isNotServed(thrown)) this.#replaceLeader(route, address, undefined)
       retry.recordNoResponse(thrown)
+      const { waitsForElections, signal } = retry.deadline
+      // No search may have run during the call, so only this one can show that the leader is lost.
+      if (waitsForElections && SandboxError.is(thrown, 'RPC_DEADLINE_EXCEEDED')) {
+        const { leader = address } = await this.#leaderSearch.find(this.#voterGroupOf(route), undefined, signal)
+        if (leader !== address) this.#elections.report(route.id)
+      }
       await retry.backOff()
       return undefined
     }
@@ -334,7 +345,7 @@ class RetryState {
   /** The whole ms for which the call has been trying to reach a leader, or undefined if it has not. */
   get leaderWaitMs(): number | undefined {
     if (this.#remainingMsWithoutLeader === undefined) return undefined
-    return Math.floor(this.#remainingMsWithoutLeader - this.deadline.remainingMs) || undefined
+    return Math.max(0, Math.floor(this.#remainingMsWithoutLeader - this.deadline.remainingMs)) || undefined
   }
 
   checkCancelled(): void {

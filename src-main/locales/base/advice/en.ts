@@ -22,7 +22,7 @@ export const en = {
 
   useSecret:
     'Each node has it in the file "{file}" in its folder; for startCluster, that is below cluster.directory. Join these files, and give the result with --secret-file FILE, or in the settings of the connection. In a test, cluster.watch() needs no secret.',
-  startCoordinators: 'Check that most of them are running.',
+  startCoordinators: 'Check that most of them are running. If they are, try again after their election.',
   checkCoordinators: 'Check that the cluster is running and that these are its coordinators.',
   checkCluster: 'Check the cluster.',
   continueImport: 'Continue the import when the cluster works again.',

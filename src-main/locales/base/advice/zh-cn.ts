@@ -24,7 +24,7 @@ export const zhCN: Texts<typeof en> = {
 
   useSecret:
     '每个节点的密钥都在其文件夹的 "{file}" 文件中；startCluster 的节点文件夹位于 cluster.directory 下。请合并这些文件，再用 --secret-file FILE 或在连接设置中指定合并后的文件。在测试中，cluster.watch() 不需要密钥。',
-  startCoordinators: '请确认其中过半数正在运行。',
+  startCoordinators: '请确认其中过半数正在运行。如果是，请在选举结束后重试。',
   checkCoordinators: '请确认集群正在运行，并且这些地址是它的 Coordinator。',
   checkCluster: '请查看集群的状态。',
   continueImport: '请在集群恢复后继续导入。',

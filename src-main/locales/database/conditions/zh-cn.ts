@@ -48,6 +48,8 @@ export const zhCN: Texts<typeof en> = {
     unknown: 'Store 和 Region 的当前状态未知。',
     start: '请启动或恢复没有应答的 Coordinator，并查看它们的日志。必须有过半数在运行。',
     connect: '请确认过半数的 Coordinator 在运行，并且能通过 Raft 地址互相访问。',
+    election: '可能正在选举，DingoDB 最长需要一分半钟。请稍等后再次检查。',
+    ifNoElection: '如果届时仍没有 leader，请确认 Coordinator 能通过 Raft 地址互相访问。',
     reach: '请启动 Coordinator。如果它们在运行，请检查地址以及本机到它们的网络。',
     onlyStores: '给定的节点中只有 Store 应答',
     roleUnknown: '没有应答的节点可能是 Coordinator，也可能是 Store。',

@@ -105,6 +105,8 @@ export const en = {
   linkToNodeDisconnected: 'the link to {node node} is disconnected',
   clusterLost: 'the connection to {name} is lost',
   noRegionLeader: 'Region {region} has no leader that can be reached.',
+  awaitsRegion: 'Region {region} has no leader that answers. Waiting up to {seconds} s for an election.',
+  awaitsCoordinators: 'The coordinators have no leader that answers. Waiting up to {seconds} s for an election.',
   findingRegion: 'Finding the region of key {key}',
   ending: 'Ending the transaction {transaction}',
   waitingForDeletion: 'Waiting for the deletion',

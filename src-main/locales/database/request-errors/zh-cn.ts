@@ -93,6 +93,8 @@ export const zhCN: Texts<typeof en> = {
   linkToNodeDisconnected: '到{节点 node} 的链路已断开',
   clusterLost: '与 {name} 的连接已断开',
   noRegionLeader: 'Region {region} 没有可连接的 Leader。',
+  awaitsRegion: 'Region {region} 没有应答的 leader。正在等待选举，最多 {seconds} 秒。',
+  awaitsCoordinators: 'Coordinator 没有应答的 leader。正在等待选举，最多 {seconds} 秒。',
   findingRegion: '查找 key {key} 所属的 Region',
   ending: '结束事务 {transaction}',
   waitingForDeletion: '等待删除完成',

@@ -41,6 +41,10 @@ export const en = {
       '{Store stores} was drained or removed. Its replicas cannot be replaced in regions without a leader: see the advice for these. | {Stores stores} were drained or removed. Their replicas cannot be replaced in regions without a leader: see the advice for these.',
   },
   election: {
+    running:
+      '{voting} of the {count} replicas of region {region} can vote, which is enough to elect a leader. An election takes DingoDB 15 s to a minute, so wait, and check again.',
+    ifNone:
+      'If it still has no leader then, look into the logs of {stores}, and check the network between their Raft addresses: {addresses}.',
     connect:
       '{voting} of the {count} replicas of region {region} can vote, which is enough to elect a leader. Look into the logs of {stores}, and check the network between their Raft addresses: {addresses}.',
     cutOff:

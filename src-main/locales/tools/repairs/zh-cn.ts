@@ -35,6 +35,9 @@ export const zhCN: Texts<typeof en> = {
     noLeader: '{Store stores} 已被排空或移除。没有 leader 的 Region 无法替换其副本，请参见这些 Region 的建议。',
   },
   election: {
+    running:
+      'Region {region} 的 {count} 个副本中有 {voting} 个可以投票，足以选出 leader。DingoDB 的选举需要 15 秒到一分钟，请稍等后再次检查。',
+    ifNone: '如果届时仍没有 leader，请查看 {stores} 的日志，并检查其 Raft 地址之间的网络：{addresses}。',
     connect:
       'Region {region} 的 {count} 个副本中有 {voting} 个可以投票，足以选出 leader。请查看 {stores} 的日志，并检查其 Raft 地址之间的网络：{addresses}。',
     cutOff: '{stores} 已被隔离，Region {region} 的其余副本未过半数。请检查该 Region 各 Store 之间的网络。',

@@ -1,7 +1,9 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { stepsFor } from '#database/client/common/advice-steps'
 import { outageOf } from '#database/client/common/coordinator-outage'
 import { NodeNames } from '#database/model/node-names'
+import { text } from '#locales/tools/problem-text'
 import { ClusterReader } from '../cluster-reader'
 import type { ComparisonOptions } from '../comparison/compare-cluster'
 import { explainOutage } from '../nodes/explain-outage'
@@ -68,8 +70,15 @@ export function diagnoseOutage(thrown: unknown, nowMs: number): Diagnosis {
     nodes: new NodeNames(false),
   } as const
   // A follower names its leader until its election timeout, so a name does not show that the leader is running.
-  if (typeof error.details['leader'] === 'string')
-    return { ...verdict, problems: [{ ...noCoordinator(undefined, nowMs), effect: [error.fullText] }] }
+  const { leader } = error.details
+  if (typeof leader === 'string') {
+    const problem = noCoordinator(undefined, nowMs)
+    const advice = [text('conditions.outage.election'), ...problem.advice]
+    return {
+      ...verdict,
+      problems: [{ ...problem, effect: [error.fullText], advice, steps: stepsFor('wait', [leader]) }],
+    }
+  }
   if (outage === undefined || outage.answering.length === 0) throw thrown
   return { ...verdict, problems: [outageProblem(outage, nowMs)] }
 }

@@ -10,7 +10,7 @@ import { clusterTimeOf, runningStoreIds } from '../nodes/read-stores'
 import { missingStores } from '../regions/region-jobs'
 import type { ChangeInProgress } from './common/changes'
 
-/** A job counts as stuck once a command has failed this long. This allows for a DingoDB election, about 12 s. */
+/** A job counts as stuck once a command has failed this long. This allows for an election of DingoDB's stores, 16 to 26 s. */
 export const MAX_FAILING_MS = 30_000
 /** The interval at which DingoDB repeats a failed command (`job_interval_s`). */
 const RETRY_INTERVAL_MS = 1_000

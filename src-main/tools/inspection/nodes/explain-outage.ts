@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { describeOutage, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import { addressOf } from '#database/client/regions/region-route'
-import { isOtherClusterError } from '#database/rpc/cluster-identity'
+import { isOtherClusterError, NO_CLUSTER } from '#database/rpc/cluster-identity'
 import { MAX_COORDINATORS_ASKED } from '#database/rpc/coordinator-channel'
 import { text } from '#locales/tools/text'
 import { RaftNodeState } from '#proto/dingodb/common_pb'
@@ -67,6 +67,7 @@ async function findOutage(
     ...(foreign.length > 0 && { foreign }),
     ...(notVoting.length > 0 && { notVoting }),
     ...(empty.length > 0 && { empty }),
+    ...(client.identity.tag === NO_CLUSTER && { electsSlowly: true }),
     knowsAll,
   }
 }

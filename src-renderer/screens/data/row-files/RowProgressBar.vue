@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { formatCount } from '#renderer/ui/format'
 import { formatTimeLeft, type RowProgress } from '#tools/row-files/common/row-meter'
+import WaitReason from '../WaitReason.vue'
 
 /**
  * The progress bar of an import or export, with rows, rate and time left. It is not an ARIA live region, because it
@@ -31,6 +32,7 @@ const statsText = computed(() => {
     <progress v-if="progress?.share === undefined" :aria-label="rows" />
     <progress v-else :value="progress.share" :aria-label="rows" />
     <p class="numbers">{{ statsText }}</p>
+    <WaitReason />
   </div>
 </template>
 

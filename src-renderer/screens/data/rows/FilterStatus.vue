@@ -6,6 +6,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatCount } from '#renderer/ui/format'
 import { useFolderDamage } from '../use-folder-damage'
+import WaitReason from '../WaitReason.vue'
 import type { FilterScan } from './use-filter-scan'
 
 /** Says how far the filter has got, and why its matches may not be all. */
@@ -53,6 +54,7 @@ watch(scan.hasMore, (hasMore) => {
 
 <template>
   <div ref="root" class="filter-status row gap-2 at-end" tabindex="-1">
+    <WaitReason v-if="state === 'running'" />
     <p v-if="isEdited" role="status">{{ t('data.where.notApplied') }}</p>
     <!-- A screen reader would read each number of a running scan. -->
     <p v-else role="status" :aria-busy="state === 'running'" class="numbers" :class="{ quiet: state === 'done' }">

@@ -60,7 +60,7 @@ describe('other outages of the coordinators', () => {
     const { status, stdout, stderr } = await run('doctor')
     expect([status, stderr]).toEqual([5, ''])
     expect(stdout).toMatch(/^Error: The coordinators do not answer, or have no leader\..*It may have just stopped/)
-    expect(stdout).toContain('What to do: Check that more than half of them are running')
+    expect(stdout).toMatch(/What to do: An election may be running.*Check that more than half of them are running/s)
   })
 
   it('are in the last hour while the survivor says that it leads', async () => {
