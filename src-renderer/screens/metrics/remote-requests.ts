@@ -7,8 +7,14 @@ import type { MetricChart, ChartSeries } from './metric-charts'
 /** The interval over which nodes average the metrics that they publish. */
 const INTERVAL_MS = 10_000
 
-/** Whether a method is a request to the cluster, as opposed to Raft traffic between replicas. */
-const isRequest = ({ method }: { readonly method: string }) => !method.startsWith('braft_')
+/** The services that clients call. The name of a method that this program does not know is in brpc's spelling. */
+const CLIENT_SERVICE = /^(?:(?:Store|Index|Document|Util)Service\.|dingodb_pb_(?:store|index|document|util)_)/
+/** The methods of these services with which tools, including this program, inspect a node. */
+const INSPECTION_METHOD = /\.(?:Hello|GetMemoryInfo|TxnDump|TxnScanLock|VectorGetRegionMetrics)$/
+
+/** Whether a method is a client's request, as opposed to inspection, and to the traffic between nodes. */
+const isRequest = ({ method }: { readonly method: string }): boolean =>
+  CLIENT_SERVICE.test(method) && !INSPECTION_METHOD.test(method)
 
 /** Converts the metrics that the stores publish into a sample for the charts. */
 export function sampleOfRequests(nodes: readonly NodeRequestMetrics[], overview: ClusterOverview): MetricsSample {

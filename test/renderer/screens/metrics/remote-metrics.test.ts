@@ -87,6 +87,21 @@ describe('the requests of a remote cluster', () => {
     expect(screen.get('h2').text()).toBe('50 requests and 2 errors per second')
   })
 
+  it.each([
+    'DebugService.Debug',
+    'NodeService.GetRaftStatus',
+    'StoreService.TxnScanLock',
+    'brpc_metrics_default_method',
+  ])('leave %s, which this program calls itself, out of the rate and the latency', async (method) => {
+    const node = answered(20_001, 20)
+    const own = { method, perSecond: 1, errorsPerSecond: 0, averageMs: 300, p50Ms: undefined, p99Ms: 910 }
+    api.answers.set('connections.requests', () => [{ ...node, methods: [...node.methods, own] }])
+    const screen = await open('en', { readsRequests: true })
+    expect(screen.get('.charts').text()).not.toContain('910')
+    expect(screen.get('.charts').text()).toMatch(/4(\.0+)?\s?ms/)
+    expect(screen.get('h2').text()).toBe('20 requests and 1 error per second')
+  })
+
   it('are read at once after they were switched on', async () => {
     api.answers.set('connections.requests', () => [answered(20_001, 20)])
     // The event arrives before the answer.
