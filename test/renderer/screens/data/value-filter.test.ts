@@ -2,6 +2,7 @@ import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { SessionView } from '#app/session/session-view'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
@@ -72,6 +73,16 @@ async function click(label: string): Promise<void> {
 
 const keys = () => screen.findAll('.row-list .row').map((row) => row.get('[role=gridcell]').text())
 const status = () => screen.get('.filter-status [role=status]').text()
+
+it('says for which election a running filter waits', async () => {
+  api.answers.set('keyspace.waitReason', () => text('requestErrors.awaitsRegion', { region: '80001', seconds: 100 }))
+  const deliver = api.delayNextResponse('keyspace.filteredPage')
+  await open('/data/1?where=value = Ulm', remoteSession())
+  expect(screen.get('.filter-status').text()).toContain('Region 80001 has no leader that answers. Waiting up to 100 s')
+  deliver()
+  await flushPromises()
+  expect(screen.get('.filter-status').text()).not.toContain('Waiting')
+})
 
 it('filters by the column whose heading was clicked, and keeps the filter in the address', async () => {
   await open('/data/1')
