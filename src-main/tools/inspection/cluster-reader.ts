@@ -91,6 +91,8 @@ export interface ClusterMaps {
   /** The regions whose added Engines have failed, according to their stores. */
   readonly failedEngines?: FailedEngines | undefined
   readonly names: Catalogue
+  /** Whether the nodes are those of this program, and not DingoDB's. Default false. */
+  readonly ownNodes?: boolean
   /** The number of regions after the first 200,000, which are not read. Default 0. */
   readonly regionsLeftOut?: number
   /** The regions that a user creates, deletes or changes step by step. */
@@ -415,6 +417,7 @@ export class ClusterReader {
       askedIndexes,
       failedEngines,
       names: current,
+      ownNodes: this.capabilities.ownNodes,
       regionsLeftOut,
       steppedRegionIds: this.steppedRegionIds(),
       outage: this.client.outage ?? outage,

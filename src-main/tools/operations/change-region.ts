@@ -5,20 +5,27 @@ import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { rangeContains } from '#database/model/key-range'
+import { formatLocation } from '#database/client/regions/region-route'
+import { isSameRange, rangeContains } from '#database/model/key-range'
+import { isSqlCatalogueKey } from '#database/model/keys/store-key'
 import { vectorKeyIn } from '#database/model/keys/vector-key'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { type RegionEntry, storeIdsOf } from '#database/model/region'
 import { roleOfReplicas, roleOfStore } from '#database/model/store'
+import { errnoOf } from '#database/rpc/errors/dingo-error'
+import { keyRangeOf } from '#database/rpc/messages/region'
 import { type OperationName, peerOperation } from '#database/tracing/common/stages'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { Errno } from '#proto/dingodb/error_pb'
 import { findMiddleKey, neighboursOf } from '../inspection/changes/region-change'
+import { ignoreCallFailure } from '../inspection/coverage'
 import { keyViewOf } from '../inspection/keys/key-view'
 import { type TextOrHex, parseTextOrHex } from '../inspection/keys/keyspace'
 import { typedKeys, typedBoundary } from '../inspection/keys/typed-key'
 import { beginsPartition } from '../inspection/regions/region-keys'
 import { readRegionMap, lacksKeys } from '../inspection/regions/region-map'
+import { hasEvenVoters } from '../inspection/regions/wanted-replicas'
 import type { CatalogueTable, Catalogue } from '../inspection/tables/catalogue'
 import { parseVectorId } from '../row-files/common/parse-vectors'
 import { type CallerOptions, type OperatedCluster, writerOf } from './operated-cluster'
@@ -216,13 +223,34 @@ export async function planMove(
     const message = text('operations.onlyReplica', { store: text.node(from ?? 0), region: regionId })
     throw refusal(message, text('operations.addReplicaFirst'))
   }
-  await requireKnownOwner(cluster, [regionId], options)
+  // The SQL layer does not depend on the places of its catalogue, and `force` would also excuse rows that were not checked.
+  const isRepair = async () =>
+    isSqlCatalogueKey(entry.range.start) ||
+    (from === undefined ? hasEvenVoters(entry) : await hasBrokenReplica(client, entry, from, signal))
+  await requireKnownOwner(cluster, [regionId], { ...options, isRepair })
   const storeIds = [...present.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
   return {
     regionId,
     storeIds,
     operation: peerOperation(present.length, storeIds.length),
     run: (runOptions) => changeReplicas(cluster, regionId, storeIds, { ...options, ...runOptions }),
+  }
+}
+
+/** Whether a store says that it lacks its replica of a region, or has it with other keys. @throws SandboxError CANCELLED, CLIENT_CLOSED */
+async function hasBrokenReplica(
+  client: ClusterClient,
+  entry: RegionEntry,
+  storeId: number,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const address = formatLocation(entry.peers.find((peer) => peer.storeId === storeId)?.serverLocation)
+  try {
+    const [record] = await client.inspection.node(address).regionInfo([entry.id], { signal })
+    return record === undefined || !isSameRange(keyRangeOf(record.definition?.range), entry.range)
+  } catch (thrown) {
+    ignoreCallFailure(thrown)
+    return errnoOf(thrown) === Errno.EREGION_NOT_FOUND
   }
 }
 

@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { OperationOptions } from '#database/client/calls/deadline'
 import type { NodeInspection } from '#database/client/inspection-client'
-import type { IndexSummary } from '#database/model/index-summary'
+import { indexProblemOf, type IndexSummary } from '#database/model/index-summary'
 import { text } from '#locales/tools/text'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import type { ClusterReader } from '../inspection/cluster-reader'
@@ -36,7 +36,11 @@ export async function rebuildIndex(reader: ClusterReader, regionId: number, opti
     const id = facts.index === undefined ? 'operations.noVectorIndex' : 'operations.noIndexLeader'
     throw new SandboxError('INVALID_ARGUMENT', text(id, { regionId }))
   }
-  await requireKnownOwner(reader, [regionId], options)
+  const isRepair = async () => {
+    const { index = READY } = await examineIndex(client, facts, maps, signal)
+    return indexProblemOf(index) !== undefined
+  }
+  await requireKnownOwner(reader, [regionId], { ...options, isRepair })
   const pollBuild = await watchBuilds(node, facts, signal)
   await node.rebuildIndex(regionId, { signal })
   const storeId = facts.leaderStoreId

@@ -10,6 +10,8 @@ import type { OperatedCluster } from './operated-cluster'
 interface OwnerCheckOptions extends Pick<OperationOptions, 'signal'> {
   /** Whether the user wants the change even for a region of an unknown table. Default false. */
   readonly force?: boolean | undefined
+  /** Resolves with whether the change only repairs the region, as `doctor` advises. That needs no `force`. */
+  readonly isRepair?: () => Promise<boolean>
 }
 
 /** Returns the table or index to which a region belongs, if the catalogue has it. */
@@ -42,7 +44,7 @@ export function describeUnknownOwner(catalogue: Catalogue, entry: RegionEntry): 
 export async function requireKnownOwner(
   reader: OperatedCluster,
   regionIds: readonly number[],
-  { force = false, signal }: OwnerCheckOptions = {},
+  { force = false, signal, isRepair }: OwnerCheckOptions = {},
 ): Promise<void> {
   if (force) return
   for (const regionId of regionIds) {
@@ -50,7 +52,7 @@ export async function requireKnownOwner(
     // The table may be newer than the cached catalogue.
     const refusal =
       describeUnknownOwner(await reader.catalogue(), entry) && describeUnknownOwner(await reader.catalogue(0), entry)
-    if (refusal === undefined) continue
+    if (refusal === undefined || (await isRepair?.()) === true) continue
     throw new SandboxError('INVALID_ARGUMENT', refusal, {
       advice: text('advice.forceChange'),
       details: { regionId, needsForce: true },

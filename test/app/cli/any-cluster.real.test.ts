@@ -181,7 +181,7 @@ describe('command doctor', () => {
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY) on store 20002
         What to do: A change of peers may have failed: see "dingo-sandbox jobs --finished". No command of this program deletes such a replica.
 
-      Warning: 1 region has fewer replicas than its table asks for. Fewer failures are enough to stop such a region, or to lose its rows.
+      Warning: 1 region has fewer replicas than it should. Fewer failures are enough to stop such a region, or to lose its rows.
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY): 2 of 3 replicas
         What to do: A store lacks its replica. Follow the advice for the missing replica first.
 

@@ -270,7 +270,7 @@ export const problemConditions: Conditions = {
   },
   'under-replicated': {
     check: tablesCheck,
-    when: 'A region has fewer voting replicas than its table or index asks for.',
+    when: 'A region has fewer voting replicas than its table or index asks for. In DingoDB, the SQL catalogue is compared with the system tables, and any other region without that number counts if it has an even number of replicas, and fewer than most tables.',
   },
   deadlock: {
     check: deadlocksCheck,

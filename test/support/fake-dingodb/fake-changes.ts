@@ -306,8 +306,8 @@ function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonl
     end: () => {
       const emptyStoreIds = [...(region.emptyStoreIds ?? []), ...(copiesRows(cluster, region) ? [] : added)]
       region.emptyStoreIds = emptyStoreIds.filter((id) => storeIds.includes(id))
+      // SmConfigurationCommittedEventListener::OnEvent passes the old conf_version on, so the epoch stays as it is.
       region.storeIds = storeIds
-      region.confVersion += 1
       if (added.length > 0) region.reportedFromMs = cluster.nowMs() + FIRST_REPORT_MS
       if (storeId === region.leaderStoreId) region.leaderStoreId = storeIds[0] ?? 0
     },

@@ -83,6 +83,14 @@ function giveAllDuties(cluster: FakeDingoDB, index: number): void {
   for (const duty of duties) cluster.leaders[duty] = index
 }
 
+/** Gives a leader to each group that has a majority, as enough time would. */
+export function finishElections(cluster: FakeDingoDB): void {
+  for (const change of [loseLeaders, electLeaders, sendReports]) change(cluster)
+  const { coordinators } = cluster
+  const voters = coordinators.filter(({ reachesPeers }) => reachesPeers)
+  if (2 * voters.length > coordinators.length) electCoordinator(cluster, coordinators.indexOf(voters[0]!))
+}
+
 function changeIndex(cluster: FakeDingoDB, change: Partial<FakeIndex>): void {
   const { index } = cluster.region(VECTOR_REGION_ID)
   if (index === undefined) throw new Error('This outage needs a cluster with vectors.')

@@ -404,8 +404,7 @@ export const en = {
     },
     'under-replicated': {
       label: 'too few replicas',
-      title:
-        '{count} region has fewer replicas than its table asks for | {count} regions have fewer replicas than their tables ask for',
+      title: '{count} region has fewer replicas than it should | {count} regions have fewer replicas than they should',
       effect: 'Fewer failures are enough to stop such a region, or to lose its rows.',
       advice: 'Add a replica on a store that has none of this region. If there is no such store, add one first.',
     },

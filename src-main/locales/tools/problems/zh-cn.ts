@@ -365,7 +365,7 @@ export const zhCN: Texts<typeof en> = {
     },
     'under-replicated': {
       label: '副本不足',
-      title: '{count} 个 Region 的副本数少于表的要求',
+      title: '{count} 个 Region 的副本数少于应有的数量',
       effect: '更少的故障就会使这些 Region 不可用或丢失数据。',
       advice: '请在还没有该 Region 的 Store 上添加副本。如果没有这样的 Store，请先添加一个。',
     },

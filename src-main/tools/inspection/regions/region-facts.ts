@@ -1,7 +1,6 @@
 import { compareBytes } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { sortInSlices, forEachInSlices } from '#base/env/time/in-slices'
-import { DEFAULT_REPLICAS } from '#database/client/regions/region-client'
 import { isSameEpoch } from '#database/model/epoch'
 import { indexProblemOf, type IndexSummary } from '#database/model/index-summary'
 import type { MappedRegion } from '#database/model/mapped-region'
@@ -11,12 +10,13 @@ import { emptyConcernCounts, type RegionConcern } from '#database/model/region-c
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import type { LeaderStats } from '../metrics/report-reducer'
 import { runningStoreIds } from '../nodes/read-stores'
-import { labelOfTable, type Catalogue } from '../tables/catalogue'
+import { labelOfTable } from '../tables/catalogue'
 import { hasVectorIndex, mergeIndexSummaries, reportedIndex } from '../vectors/query-index-states'
 import { LAG_THRESHOLD_ENTRIES } from './common/region-metadata'
 import { type LeaderProbeResult, hasQuorum } from './probe-leaders'
 import { isIncomplete, isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
 import { lagOf, type ReplicaRaftStatus } from './replica-raft'
+import { wantedReplicasOf } from './wanted-replicas'
 
 /** The age below which a region raises no concerns: it normally still lacks a leader and some replicas. */
 export const NEW_REGION_GRACE_MS = 10_000
@@ -149,7 +149,7 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
     if (isLagging) concerns.push('replication-lag')
     if (differsInEpoch(entry, maps)) concerns.push('other-epoch')
   }
-  if (isInUse && voterCountOf(entry) < wantedReplicasOf(entry, maps.names)) concerns.push('under-replicated')
+  if (isInUse && voterCountOf(entry) < wantedReplicasOf(entry, maps)) concerns.push('under-replicated')
   return {
     entry,
     status,
@@ -168,15 +168,6 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
 /** Counts a region's voting replicas. */
 export function voterCountOf({ peers }: Region): number {
   return peers.length - storesOf(peers).learnerStoreIds.length
-}
-
-/** Returns the number of replicas that a region's table or index asks for, or 0 if no definition says so. */
-export function wantedReplicasOf(region: Region, names: Catalogue): number {
-  const table = names.table(ownTableIdOf(region))
-  if (table === undefined || table.source === 'regions' || !usesRaft(region)) return 0
-  if (table.definition.replica > 0) return table.definition.replica
-  // DingoDB's default can be configured. A region whose peers have never changed still has that number.
-  return region.epoch.confVersion > 1 ? DEFAULT_REPLICAS : 0
 }
 
 /**

@@ -24,7 +24,7 @@ it.each(['--split-at m', '--split-at 100 --vector 2'])(
     expect(doctor.stdout).toContain('items): 1 of 3 replicas')
     expect(doctor.stdout).toContain(`"npx . region move ${regionId} --to S1`)
     expect((await run('doctor --json')).stdout).toContain(`"command":"npx . region move ${regionId}`)
-    expect((await run('status')).stdout).toContain('1 region has fewer replicas than its table asks for')
+    expect((await run('status')).stdout).toContain('1 region has fewer replicas than it should')
     expect((await run('table show items')).stdout).toContain('1 to 3 replicas (3 wanted)')
     expect((await run('table list')).stdout).toMatch(/items +2 +1 to 3 \(3 wanted\)/)
     expect(JSON.parse((await run('table show items --json')).stdout)).toMatchObject({

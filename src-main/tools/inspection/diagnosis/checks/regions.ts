@@ -9,7 +9,8 @@ import { type RegionDifference } from '../../comparison/common/region-difference
 import { qualifiedTableNameOf } from '../../comparison/compare-replicas'
 import { failureReason, type Coverage } from '../../coverage'
 import { runningStoreIds } from '../../nodes/read-stores'
-import { voterCountOf, wantedReplicasOf, type ClusterFacts, type RegionFacts } from '../../regions/region-facts'
+import { voterCountOf, type ClusterFacts, type RegionFacts } from '../../regions/region-facts'
+import { wantedReplicasOf } from '../../regions/wanted-replicas'
 import type { Check, Evidence } from '../check'
 import { isStepOfChange } from '../common/changes'
 import { createProblem, type Impact, type Problem } from '../common/problem'
@@ -237,7 +238,7 @@ function lineOf(
     return withState(
       text('repairs.line.replicas', {
         count: voterCountOf(region.entry),
-        wanted: wantedReplicasOf(region.entry, names),
+        wanted: wantedReplicasOf(region.entry, evidence.known.maps),
       }),
     )
   if (difference === undefined) return place
