@@ -2,6 +2,7 @@ import { useQueryCache } from '@pinia/colada'
 import {
   createTRPCClient,
   httpBatchLink,
+  httpLink,
   httpSubscriptionLink,
   splitLink,
   TRPCClientError,
@@ -24,9 +25,23 @@ export type { SystemInfo } from '#app/api/procedures/program'
 /** A `fetch` that sends its request to the program, in its own process or in a worker. See program.ts. */
 export type FetchFromProgram = (address: string | URL | Request, init?: RequestInit) => Promise<Response>
 
-/** Creates the tRPC client. Subscriptions use server-sent events, and other calls are batched POSTs. */
+/** The calls that can wait for an election. They are sent alone, because a batch is answered only as a whole. */
+const JOB_PATHS: ReadonlySet<string> = new Set(['keyspace.exportRows', 'keyspace.importRows', 'keyspace.filteredPage'])
+
+/** Creates the tRPC client. Subscriptions use server-sent events, and other calls are POSTs, most of them batched. */
 export function createApiClient(fetchFromProgram: FetchFromProgram, shownCluster: () => string | undefined): ApiClient {
   const url = '/api'
+  const callOptions = {
+    url,
+    transformer,
+    // Inputs may be too long for a URL, and POST calls always have an Origin header.
+    methodOverride: 'POST',
+    headers: () => {
+      const key = shownCluster()
+      return key === undefined ? {} : { [CLUSTER_HEADER]: key }
+    },
+    fetch: (address: string | URL | Request, init?: object) => fetchFromProgram(address, init as RequestInit),
+  } as const
   return createTRPCClient<ApiRouter>({
     links: [
       splitLink({
@@ -38,16 +53,10 @@ export function createApiClient(fetchFromProgram: FetchFromProgram, shownCluster
           EventSource,
           eventSourceOptions: { fetch: fetchFromProgram },
         }),
-        // Inputs may be too long for a URL, and POST calls always have an Origin header.
-        false: httpBatchLink({
-          url,
-          transformer,
-          methodOverride: 'POST',
-          headers: () => {
-            const key = shownCluster()
-            return key === undefined ? {} : { [CLUSTER_HEADER]: key }
-          },
-          fetch: (address, init) => fetchFromProgram(address, init as RequestInit),
+        false: splitLink({
+          condition: ({ path }) => JOB_PATHS.has(path),
+          true: httpLink(callOptions),
+          false: httpBatchLink(callOptions),
         }),
       }),
     ],
