@@ -163,7 +163,7 @@ describe('command doctor', () => {
 
       Error: 1 region has no leader. Reads and writes of these keys fail.
         region 1011 (MYSQL.GC_DELETE_RANGE)
-        What to do: 2 of the 3 replicas of region 1011 can vote, which is enough to elect a leader. Look into the logs of stores 20001 and 20002, and check the network between their Raft addresses: 10.0.0.101:20101 and 10.0.0.102:20102.
+        What to do: 2 of the 3 replicas of region 1011 can vote, which is enough to elect a leader. An election takes DingoDB 15 s to a minute, so wait, and check again.
 
       Error: 1 region has a missing replica. A store that should have one does not. Another failure can stop the region.
         region 1014 (MYSQL.DINGO_DDL_BACKFILL) on store 20001
