@@ -5,7 +5,7 @@ import type { Pages } from '#base/pages'
 import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
-import { StoreService } from '#proto/dingodb/store_pb'
+import { StoreService, type KvScanReleaseResponseV2 } from '#proto/dingodb/store_pb'
 import type { Deadline, OperationOptions } from '../calls/deadline'
 import { retryActionFor } from '../calls/retry-policy'
 import type { ClientCore, CoverageOptions } from '../client-core'
@@ -174,10 +174,12 @@ async function openCursorV2(
       // DingoDB keeps the iterator for 300 s unless it is released, even after the last pair (scan/scan.cc).
       if (isReleased) return
       isReleased = true
-      const response = channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions)
+      const response = releaseAtAnyEpoch(context, (current) =>
+        channel.unary(service.kvScanReleaseV2, { context: current, scanId }, releaseOptions),
+      )
       // Only our stores get `atMs`. They have freed the iterator of a finished scan, so the next region need not wait.
       if (!isOpen && options.atMs !== undefined) response.catch(() => undefined)
-      else checkResponse(await response)
+      else await response
     },
   }
 }
@@ -225,9 +227,23 @@ async function openCursorV1(
     async release() {
       if (isReleased) return
       isReleased = true
-      checkResponse(await channel.unary(service.kvScanRelease, { context, scanId }, releaseOptions))
+      await releaseAtAnyEpoch(context, (current) =>
+        channel.unary(service.kvScanRelease, { context: current, scanId }, releaseOptions),
+      )
     },
   }
+}
+
+type RequestContext = ReturnType<typeof requestContextOf>
+
+/** DingoDB refuses a release with the epoch from before a split, and names the new one (ValidateKvScanReleaseRequestV2). */
+async function releaseAtAnyEpoch(
+  context: RequestContext,
+  release: (context: RequestContext) => Promise<Pick<KvScanReleaseResponseV2, 'error'>>,
+): Promise<void> {
+  const { error } = await release(context)
+  const epoch = error?.errcode === Errno.EREGION_VERSION ? error.storeRegionInfo?.currentRegionEpoch : undefined
+  if (epoch !== undefined) await release({ ...context, regionEpoch: epoch })
 }
 
 const pageSizeOf = ({ pageSize, limit }: ScanOptions): bigint =>
