@@ -18,7 +18,8 @@ export async function clusterToChange(moment: 'end' | 'killed' = 'end', more: Fa
   region.leaderStoreId = 20_001
   async function run(command: string, options: { readonly interruptAfterMs?: number; readonly input?: string } = {}) {
     const line = new CommandLine()
-    line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
+    line.connect = ({ coordinators, ...rest }) =>
+      cluster.client(command.includes('--node') ? { coordinators, ...rest } : rest)
     line.standardInput = new TextEncoder().encode(options.input ?? '')
     if (options.interruptAfterMs !== undefined) clock.setTimer(options.interruptAfterMs, () => line.interrupt.abort())
     let hasEnded = false
@@ -28,4 +29,11 @@ export async function clusterToChange(moment: 'end' | 'killed' = 'end', more: Fa
     return outcome
   }
   return { clock, cluster, region, run }
+}
+
+/** Returns all items of a scan. */
+export async function allOf<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const all: Item[] = []
+  for await (const item of items) all.push(item)
+  return all
 }

@@ -92,6 +92,15 @@ describe('a region of a table that the program cannot list', () => {
     expect(await run(`region ${command} --force`)).toMatchObject({ status: 0 })
   })
 
+  it('loses a replica that lacks rows without --force, as the comparison advises', async () => {
+    const { cluster, run } = await withUnknownRegion()
+    await run('put r-other-b 1')
+    const remove = async () => (await run('region move 90001 --from 20003')).status
+    expect(await remove()).not.toBe(0)
+    cluster.region(90_001).emptyStoreIds = [20_003]
+    expect(await remove()).toBe(0)
+  })
+
   it('stays unknown if only its name gives away that of its table', async () => {
     const { cluster, clock } = await open()
     const { entry } = await clock.finish(cluster.client().regions.get(CHANGED_REGION_ID))

@@ -29,8 +29,16 @@ function windowChanges(cluster: FakeDingoDB): RegionChanges {
   return new RegionChanges(new ClusterReader({ kind: 'local', client }, cluster.clock))
 }
 
-/** Adds a row and a log entry at each interval. Followers are one entry behind, and each count takes 10 ms. */
-function keepWriting({ clock, stores }: FakeDingoDB, intervalMs: number, lackingStoreId?: number): void {
+/** Gives region 1055 the keys of a table without transactions, whose replicas must have equal numbers. */
+function makeRaw(cluster: FakeDingoDB): void {
+  const region = cluster.region(1_055)
+  region.range = { start: region.range.start.with(0, 0x72), end: region.range.end.with(0, 0x72) }
+}
+
+/** Adds a raw row and a log entry at each interval. Followers are one entry behind, and each count takes 10 ms. */
+function keepWriting(cluster: FakeDingoDB, intervalMs: number, lackingStoreId?: number): void {
+  const { clock, stores } = cluster
+  makeRaw(cluster)
   for (const { id, answers } of stores) {
     const isLeader = id === 20_001
     const index = () => BigInt(Math.floor(clock.monotonicMs() / intervalMs) + (isLeader ? 2 : 1))
@@ -54,7 +62,7 @@ describe.each(['r', 'x'])('a new replica in DingoDB, in the namespace %s', (name
     cluster.region(90_001).leaderStoreId = 20_004
     expect(await run('get b --table T')).toMatchObject({ status: 3 })
     const { status, stdout } = await run('region compare 90001 --rows')
-    expect(stdout).toMatch(/Store 20004 lacks rows.* 0 stored versions.* 2 stored versions.*--from 20004/s)
+    expect(stdout).toMatch(/Store 20004 lacks rows.*( 0 stored versions.* 2 stored|the row x\/70002\/a).*--from 20004/s)
     expect(status).toBe(5)
   })
 
@@ -244,6 +252,7 @@ describe('"region compare --rows" in DingoDB', () => {
 
   it('finds a replica that has as many versions, but fewer bytes', async () => {
     const { cluster, run } = await clusterToChange()
+    makeRaw(cluster)
     for (const { id, answers } of cluster.stores) {
       const regionMetricses = [{ rowCount: 5n, regionSize: id === 20_002 ? 90n : 100n }]
       answers['Debug'] = () => ({ regionActualMetrics: { regionMetricses } })

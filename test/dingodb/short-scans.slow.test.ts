@@ -10,6 +10,7 @@ import { keyspaceCalls, openCluster, procedures } from '#test/support/screen-cal
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { CommandLine } from '../app/cli/support'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
+import type { Release } from '../support/fake-dingodb/releases'
 import { clusterToChange } from './cluster-to-change'
 
 const ROWS = 'key,value\r\na,1\r\nb,2\r\nx,3\r\ny,4\r\nz,5\r\n'
@@ -17,8 +18,8 @@ const EXPORT = 'table export T --output t.csv'
 const COUNT = 'scan --table T --count'
 
 /** The table T has the rows a and b in region 90001, and x, y and z in region 70002. */
-async function setUp(namespace = 'r') {
-  const { clock, cluster, run: prepare } = await clusterToChange()
+async function setUp(namespace = 'r', release?: Release) {
+  const { clock, cluster, run: prepare } = await clusterToChange('end', release && { release })
   await prepare(`table create T --namespace ${namespace}`)
   await prepare('table import T -', { input: ROWS })
   await prepare('region split m --table T')
@@ -76,9 +77,9 @@ describe.each(['r', 'x'])('a table of DingoDB in the namespace %s', (namespace) 
   })
 
   it('says what DingoDB does not guarantee', async () => {
-    const { run, exportInWindow, pages } = await setUp(namespace)
+    const { run, exportInWindow, pages } = await setUp(namespace, '4.0.0')
     const isRaw = namespace === 'r'
-    const note = isRaw ? /^These stores have no snapshots.*$/ : /^DingoDB is collecting garbage.*$/
+    const note = isRaw ? /^These stores have no snapshots.*$/ : /^This DingoDB can collect the old version.*$/
     for (const command of [COUNT, `${COUNT} --no-compare`, 'scan --table T', 'scan --table T --limit 1'])
       expect((await run(command)).stderr, command).toMatch(note)
     expect(JSON.parse((await run(`${EXPORT} --json`)).stdout)).toMatchObject({ isSnapshot: false })
@@ -135,15 +136,17 @@ describe('a list of rows from DingoDB', () => {
     await expect(clock.finish(page)).rejects.toMatchObject({ details: { reason: 'replicasDiffer' } })
   })
 
-  it('asks no replica if the pages add up to the reported number, or cover only a part of a region', async () => {
+  it('asks one follower at the end of a region, and none if a row follows or the list has reached its limit', async () => {
     const { cluster, run, region, pages, countCalls } = await setUp()
     region.reportedRows = 3
     cluster.region(90_001).reportedRows = 2
     const callsBefore = countCalls()
-    for await (const { pairs } of pages(1)) expect(pairs).toHaveLength(1)
-    for (const command of ['scan --table T', 'scan y --table T', 'scan --table T --limit 3'])
+    for (const command of ['scan x y --table T', 'scan --table T --limit 1'])
       expect(await run(command)).toMatchObject({ status: 0 })
     expect(countCalls()).toBe(callsBefore)
+    for await (const { pairs } of pages(1)) expect(pairs).toHaveLength(1)
+    expect(await run('scan y --table T')).toMatchObject({ status: 0 })
+    expect(countCalls()).toBe(callsBefore + 2)
   })
 
   it('is whole if the report is only old', async () => {
@@ -225,16 +228,15 @@ describe('the comparison of replicas after a read from DingoDB', () => {
     expect(countCalls()).toBe(callsBefore)
   })
 
-  it('keeps the file, and ends as incomplete, if writes keep arriving', async () => {
-    const { cluster, run, file } = await setUp()
-    let index = 0n
-    for (const { answers } of cluster.stores) {
-      answers['GetRaftStatus'] = () => ({
-        entries: [{ raftStatus: { raftState: RaftNodeState.STATE_LEADER, knownAppliedIndex: ++index } }],
-      })
-    }
+  it('keeps the file, and ends as incomplete, if a follower stays behind', async () => {
+    const { clock, cluster, run, file, followerId, damage } = await setUp()
+    cluster.store(followerId).answers['GetRaftStatus'] = () => ({
+      entries: [{ raftStatus: { raftState: RaftNodeState.STATE_FOLLOWER, knownAppliedIndex: 1n } }],
+    })
+    await clock.advance(61_000)
+    damage(followerId)
     const { status, stderr } = await run(EXPORT)
-    expect(stderr).toMatch(/Rows may be missing.*2 regions.*did not settle/)
+    expect(stderr).toMatch(/Rows may be missing.*region 70002.*did not settle/)
     expect([status, file()]).toEqual([6, ROWS])
     expect(await run(COUNT)).toMatchObject({ status: 6, stdout: '5\n' })
   })

@@ -39,6 +39,8 @@ export class ClientChannels implements RpcChannels {
   howToAllowChanges: string | undefined
   /** Set while the client reads from the stores alone. Changes then fail with CLIENT_NEEDS_COORDINATORS. */
   storesAlone: { reachableAddress(announced: string): string } | undefined
+  /** The safe points that stores have named, by region id. A read just above one is allowed without a current timestamp. */
+  readonly safePoints = new Map<number, bigint>()
   readonly #calls = new Emitter<SentCall>()
   /** Fires when a call begins. */
   readonly onCall = this.#calls.event
@@ -117,6 +119,7 @@ export class ClientChannels implements RpcChannels {
       howToAllowChanges: this.howToAllowChanges,
       isRequested: options.isRequested,
       currentTimestamp: this.#currentTimestamp,
+      safePoints: this.safePoints,
       nodeRole: needsNodeRole(fullName) ? await this.#fetchRole(address, options) : undefined,
     })
     if (!decision.isAllowed) {

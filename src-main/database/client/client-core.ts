@@ -55,6 +55,7 @@ interface ClientCoreOptions {
   readonly elections: ElectionWatch
   readonly timeoutMs: number | undefined
   readonly retryUnknown: boolean
+  readonly safePoints: Map<number, bigint>
 }
 
 /** The state that all parts of a cluster client share: channels, the route cache, deadlines and coordinator calls. */
@@ -75,6 +76,8 @@ export class ClientCore {
     /** The last answer of `InspectionClient.isSandbox`, and its monotonic time. */
     program?: { readonly isSandbox: boolean; readonly askedAtMs: number }
   } = { scanVersion: 2 }
+  /** The safe points that stores have named when they refused a read, by region id. The guard of requests reads them, too. */
+  readonly safePoints: Map<number, bigint>
   /** The cached refusals of InspectionService, by address and method. DingoDB's own nodes never offer that service. */
   readonly unknownInspections = new Map<string, SandboxError>()
   readonly #router: RegionRouter
@@ -89,6 +92,7 @@ export class ClientCore {
     this.channels = options.channels
     this.coordinators = options.coordinators
     this.#elections = options.elections
+    this.safePoints = options.safePoints
     this.timestampCalls = new SharedTimestampCalls(options.clock)
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#mapTimeoutMs = options.timeoutMs ?? MAP_TIMEOUT_MS

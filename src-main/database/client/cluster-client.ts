@@ -100,7 +100,17 @@ export class ClusterClient {
     this.#channels = own
     this.onCall = own.onCall
     const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random, elections })
-    this.#core = new ClientCore({ clock, random, channels, coordinators, elections, timeoutMs, retryUnknown })
+    const { safePoints } = own
+    this.#core = new ClientCore({
+      clock,
+      random,
+      channels,
+      coordinators,
+      elections,
+      safePoints,
+      timeoutMs,
+      retryUnknown,
+    })
     this.kv = new KvClient(this.#core)
     this.transactionalReads = new TransactionalReads(this.#core)
     this.transactions = new TransactionClient(this.#core, this.transactionalReads)

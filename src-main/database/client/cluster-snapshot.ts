@@ -1,4 +1,5 @@
-import { compareBytes, keyAfter, smallerKey } from '#base/bytes/bytes'
+import { compareBytes, copyBytes, keyAfter, smallerKey } from '#base/bytes/bytes'
+import { bytesToHex } from '#base/bytes/hex'
 import { getOrInsert, minBigInt } from '#base/collections'
 import { itemsOf, type Pages } from '#base/pages'
 import { text } from '#locales/database/text'
@@ -11,6 +12,7 @@ import type { VectorRow } from '../model/vector-row'
 import { isBelowSafePoint, isNotServed } from '../rpc/errors/dingo-error'
 import type { OperationOptions } from './calls/deadline'
 import type { ClientCore, CoverageOptions } from './client-core'
+import { versionsCollectedError } from './collection-watch'
 import { needsCoordinatorsError } from './common/coordinator-outage'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
@@ -19,12 +21,7 @@ import { expectNoDroppedRegion, listRegions, type ListedRegion } from './regions
 import type { ScanOptions } from './regions/region-scan'
 import type { ScannedPair } from './scanned-pairs'
 import type { TransactionalScanOptions } from './transactional-reads'
-import {
-  TransactionalSnapshot,
-  versionsCollectedError,
-  type SnapshotPurpose,
-  type TransactionalState,
-} from './transactional-snapshot'
+import { TransactionalSnapshot, type SnapshotPurpose, type TransactionalState } from './transactional-snapshot'
 import { countVectors, scanVectors, vectorRangesOf, type VectorListOptions } from './vectors/vector-reads'
 import type { VectorTable } from './vectors/vector-table'
 
@@ -33,6 +30,14 @@ export interface SnapshotState extends TransactionalState {
   readonly points?: readonly ReadPoint[] | undefined
   /** The regions before the first row. A page has none. */
   readonly regions?: readonly ListedRegion[] | undefined
+  /** Where stores without read points have ended a scan, in the order of the reads. They do not report damaged files. */
+  readonly gaps?: readonly ScanGap[] | undefined
+}
+
+/** The keys from a row up to a lock, a bound or the end of a region. A store has answered that they have no further row. */
+export interface ScanGap extends KeyRange {
+  /** The keys of the last row but one, and of one about 100 rows earlier. They show how far apart the keys are. */
+  readonly earlierKeys?: readonly Uint8Array[] | undefined
 }
 
 /** The keys that a snapshot will read. */
@@ -65,6 +70,8 @@ type ReadAt = Pick<ScanOptions, 'timestamp' | 'atMs' | 'limit'>
 
 /** The age above which no write is still in flight, as garbage collection assumes too: 10 s, as a difference of timestamps. */
 const SETTLED_AGE = 10_000n << LOGICAL_BITS
+/** About the fewest rows that a block of an SST file has. */
+const ROWS_BEFORE_GAP = 100
 
 /**
  * Reads any ranges as of one moment, and changes no row. Call {@link verify} before you trust the rows.
@@ -83,6 +90,8 @@ export class ClusterSnapshot {
   #regions: SnapshotState['regions']
   /** The span of keys that each read has reached. */
   readonly #reachedRanges: KeyRange[] = []
+  /** By their start in hex, so that a read that is continued lists none twice. */
+  readonly #gaps = new Map<string, ScanGap>()
   readonly #regionReads = new Map<number, RegionRead>()
 
   /**
@@ -96,12 +105,19 @@ export class ClusterSnapshot {
     this.#readPoints = new ReadPoints(core, scope.points)
     this.#transactions = new TransactionalSnapshot(core, purpose, scope)
     this.#regions = scope.regions
+    for (const gap of scope.gaps ?? []) this.#gaps.set(bytesToHex(gap.start), gap)
     this.#refuseCopyFromStores()
   }
 
   /** The state so far. Its fields are undefined until a read has needed them. */
   get state(): SnapshotState {
-    return { ...this.#transactions.state, points: this.#readPoints.points, regions: this.#regions }
+    const gaps = this.#gaps.size === 0 ? undefined : [...this.#gaps.values()]
+    return { ...this.#transactions.state, points: this.#readPoints.points, regions: this.#regions, gaps }
+  }
+
+  /** The ranges that must have regions, if the scope names them. */
+  get required(): readonly KeyRange[] | undefined {
+    return this.#scope.required
   }
 
   /** The regions that were read from stores without read points, which do not report damaged files either. */
@@ -114,7 +130,7 @@ export class ClusterSnapshot {
     const hasRawReads = this.regionReads.some(({ start }) => !isTransactionalKey(start))
     return [
       ...(hasRawReads ? [text('requestErrors.noSnapshot')] : []),
-      ...(this.#transactions.isCollecting ? [text('requestErrors.collecting')] : []),
+      ...(this.#transactions.canLoseVersions ? [text('requestErrors.collecting')] : []),
     ]
   }
 
@@ -125,12 +141,15 @@ export class ClusterSnapshot {
 
   /** Yields pages of the rows that transactions have written, in key order. */
   scanRows(range: KeyRange, options: TransactionalScanOptions): Pages<ScannedPair> {
-    return this.#readParts(range, options, (part, { limit }) => this.#transactions.scan(part, { ...options, limit }))
+    return this.#readParts(range, options, (part, { limit }, hasTally) =>
+      this.#notingGaps(part, hasTally, (onLock) => this.#transactions.scan(part, { ...options, limit }, onLock)),
+    )
   }
 
   /** Yields pages of the pairs that were written without transactions, in key order. */
   scanRaw(range: KeyRange, options: TransactionalScanOptions): Pages<ScannedPair> {
-    const read = (part: KeyRange, at: ReadAt) => new KvClient(this.#core).scanPages(part, { ...options, ...at })
+    const read = (part: KeyRange, at: ReadAt, hasTally: boolean) =>
+      this.#notingGaps(part, hasTally, () => new KvClient(this.#core).scanPages(part, { ...options, ...at }))
     return this.#readParts(range, options, read, ({ key }) => keyAfter(key))
   }
 
@@ -175,6 +194,29 @@ export class ClusterSnapshot {
     return sum
   }
 
+  /** Yields the pages of a part, and notes its gaps if `isNoted`. */
+  async *#notingGaps(
+    part: KeyRange,
+    isNoted: boolean,
+    read: (onLock: (key: Uint8Array) => void) => Pages<ScannedPair>,
+  ): Pages<ScannedPair> {
+    if (!isNoted) return yield* read(() => undefined)
+    let lastRows: readonly ScannedPair[] = []
+    // Keys are copied, because they would keep their responses in memory.
+    const noteGapUntil = (end: Uint8Array) => {
+      const last = lastRows.at(-1)
+      const start = last === undefined ? part.start : keyAfter(last.key)
+      const earlier = [lastRows.at(-2), lastRows.length > 2 ? lastRows[0] : undefined]
+      const earlierKeys = earlier.flatMap((row) => (row === undefined ? [] : copyBytes(row.key)))
+      if (compareBytes(start, end) < 0) this.#gaps.set(bytesToHex(start), { start, end: copyBytes(end), earlierKeys })
+    }
+    for await (const page of read(noteGapUntil)) {
+      lastRows = [...lastRows, ...page.slice(-ROWS_BEFORE_GAP)].slice(-ROWS_BEFORE_GAP)
+      yield page
+    }
+    noteGapUntil(part.end)
+  }
+
   /**
    * Reads a range part by part, each at its read point. `read` must yield no empty page.
    * @param keyAfterItem returns the key at which a read continues. Transactions need none, because they have one timestamp.
@@ -182,7 +224,7 @@ export class ClusterSnapshot {
   async *#readParts<Item>(
     range: KeyRange,
     options: TransactionalScanOptions,
-    read: (part: KeyRange, at: ReadAt) => AsyncIterable<readonly Item[]>,
+    read: (part: KeyRange, at: ReadAt, hasTally: boolean) => AsyncIterable<readonly Item[]>,
     keyAfterItem?: (item: Item) => Uint8Array,
   ): Pages<Item> {
     let { limit = Infinity } = options
@@ -196,7 +238,11 @@ export class ClusterSnapshot {
       for (let lastItem: Item | undefined; ;) {
         const start = (lastItem === undefined ? undefined : keyAfterItem?.(lastItem)) ?? part.range.start
         try {
-          for await (const items of read({ ...part.range, start }, { timestamp, atMs: part.atMs, limit })) {
+          for await (const items of read(
+            { ...part.range, start },
+            { timestamp, atMs: part.atMs, limit },
+            tally !== undefined,
+          )) {
             const page = items.length > limit ? items.slice(0, limit) : items
             if (tally !== undefined) tally.rows += page.length
             lastItem = page.at(-1)
@@ -209,7 +255,8 @@ export class ClusterSnapshot {
           if (!isBelowSafePoint(thrown)) throw thrown
           // The last write of a quiet region can be far older than the snapshot, and nothing has happened there since.
           const settledTs = (this.state.timestamp ?? 0n) - SETTLED_AGE
-          if (keyAfterItem === undefined || settledTs <= (timestamp ?? settledTs)) throw versionsCollectedError(thrown)
+          if (keyAfterItem === undefined || settledTs <= (timestamp ?? settledTs))
+            throw versionsCollectedError('versionsCollected', thrown)
           timestamp = settledTs
         }
       }

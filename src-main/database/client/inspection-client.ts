@@ -10,7 +10,7 @@ import {
   type GetGCSafePointResponse,
   type ScanRegionInfo,
 } from '#proto/dingodb/coordinator_pb'
-import { DebugService, type DebugResponse, type DebugType } from '#proto/dingodb/debug_pb'
+import { DebugService, type DumpRegionResponse, type DebugResponse, type DebugType } from '#proto/dingodb/debug_pb'
 import { DocumentService } from '#proto/dingodb/document_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
 import { MetaService, TsoOpType, type TsoResponse } from '#proto/dingodb/meta_pb'
@@ -321,6 +321,16 @@ export class NodeInspection {
     options: OperationOptions = {},
   ): Promise<DebugResponse> {
     return this.#call(DebugService.method.debug, { type, regionIds }, options)
+  }
+
+  /** Returns stored versions of this store's replica, also of a follower. The store reads all keys before the offset. */
+  async dumpRegion(
+    regionId: number,
+    offset: number,
+    limit: number,
+    options: OperationOptions = {},
+  ): Promise<DumpRegionResponse['data']> {
+    return (await this.#call(DebugService.method.dumpRegion, { regionId, offset, limit }, options)).data
   }
 
   /** Returns the number of live vectors in the leader's index, and whether the leader has any vectors on disk. */

@@ -14,19 +14,19 @@ import {
   StoreService,
   type ContextSchema,
   type LockInfo,
-  type TxnResultInfo,
+  type TxnScanLockResponse,
   type TxnScanResponse,
   type WriteInfo,
 } from '#proto/dingodb/store_pb'
 import { rangeContains, type KeyRange } from '../model/key-range'
-import { dingoError } from '../rpc/errors/dingo-error'
+import { dingoError, errnoOf } from '../rpc/errors/dingo-error'
 import { wireRangeOf } from '../rpc/messages/region'
 import { AdaptivePageSize } from './calls/call-sizes'
 import type { OperationOptions } from './calls/deadline'
 import { checkClientRange, type ClientCore, type CoverageOptions } from './client-core'
 import { forEachRegion, type BatchSender } from './kv-client'
 import type { RegionRoute } from './regions/region-route'
-import { ScanProgress } from './scan-progress'
+import { ScanProgress, type ScannedPage } from './scan-progress'
 import { asksToCount, pairsOf, type PairOptions, type ScannedPair } from './scanned-pairs'
 
 /** Options for a scan of transactional data. `timeoutMs` applies to each page. */
@@ -59,14 +59,16 @@ const MAX_KEYS_PER_GET = 1_024
 /** The number of times in a row that a scan tolerates a region disappearing between the lookup and the call. */
 const MAX_LOST_REGIONS = 5
 
-/**
- * The request fields that read the newest committed version without side effects. `start_ts` is 1, because stores push
- * later commits above the greatest `start_ts` of any read. "Read committed" returns the newest version for any
- * `start_ts`, and ignores locks.
- */
-const newestCommittedFields = { startTs: 1n, isolationLevel: IsolationLevel.ReadCommitted }
 /** The request fields that make a store return one page without keeping a snapshot open for the next. */
 export const closeStream = { streamMeta: { close: true } }
+
+type RequestContext = MessageInitShape<typeof ContextSchema>
+/** Returns the fields of a request that select the versions to read. */
+type VersionFields = (context: RequestContext, route: RegionRoute) => { context: RequestContext; startTs: bigint }
+/** Sends one call, and may repeat it with other fields. */
+type VersionReader = <Result extends { readonly response: Pick<TxnScanResponse, 'txnResult'> }>(
+  call: (fieldsOf: VersionFields) => Promise<Result>,
+) => Promise<Result>
 
 /**
  * Reads data that was written by transactions, without any effect on the cluster.
@@ -91,21 +93,7 @@ export class TransactionalReads {
 
   /** Works like {@link scan}, but yields pages. */
   scanPages(range: KeyRange, options: TransactionalScanOptions = {}): Pages<ScannedPair> {
-    return this.#readPages(range, options, {
-      methodOf: (service) => service.txnScan,
-      request: (context, subrange, limit) => ({
-        context: { ...context, isolationLevel: newestCommittedFields.isolationLevel },
-        range: { range: wireRangeOf(subrange), withStart: true, withEnd: false, sandbox: asksToCount(options) },
-        startTs: newestCommittedFields.startTs,
-        limit,
-        keyOnly: options.keysOnly ?? false,
-        ...closeStream,
-      }),
-      itemsIn: (response) => {
-        checkUnlocked(response.txnResult)
-        return pairsOf(response)
-      },
-    })
+    return this.#scanRows(range, options, this.#newestVersions(), pairsOf)
   }
 
   /**
@@ -118,21 +106,27 @@ export class TransactionalReads {
     ignoredLocks: ReadonlySet<bigint>,
     options: TransactionalScanOptions,
   ): Pages<ScannedPair | LockInfo> {
-    return this.#readPages(range, options, {
-      methodOf: (service) => service.txnScan,
-      request: (context, subrange, limit) => ({
-        context: { ...context, isolationLevel: IsolationLevel.SnapshotIsolation, resolvedLocks: [...ignoredLocks] },
-        range: { range: wireRangeOf(subrange), withStart: true, withEnd: false, sandbox: asksToCount(options) },
-        startTs: timestamp,
-        limit,
-        keyOnly: options.keysOnly ?? false,
-        ...closeStream,
-      }),
-      itemsIn: (response) => {
-        const lock = response.txnResult?.locked
-        return lock === undefined ? pairsOf(response) : [...pairsOf(response), lock]
-      },
+    const fieldsOf: VersionFields = (context) => ({
+      context: { ...context, isolationLevel: IsolationLevel.SnapshotIsolation, resolvedLocks: [...ignoredLocks] },
+      startTs: timestamp,
     })
+    const itemsIn = (response: TxnScanResponse) => {
+      const lock = response.txnResult?.locked
+      return lock === undefined ? pairsOf(response) : [...pairsOf(response), lock]
+    }
+    return this.#scanRows(range, options, (call) => call(fieldsOf), itemsIn)
+  }
+
+  /**
+   * Returns whether the stores refuse reads at or below their safe point. These builds of DingoDB also drop old versions on each
+   * replica by itself, and keep all that a later read needs (both came with dingo-store c5147a10). The answer is false while the
+   * leader of the key has no safe point, unless another store has refused a read.
+   */
+  async refusesOldReads(key: Uint8Array, { signal, timeoutMs }: OperationOptions = {}): Promise<boolean> {
+    const { safePoints } = this.#core
+    if (safePoints.size === 0)
+      await this.scan({ start: key, end: keyAfter(key) }, { signal, timeoutMs, keysOnly: true }).next()
+    return safePoints.size > 0
   }
 
   /** Returns the newest committed rows of the keys that exist, in any order. */
@@ -140,31 +134,29 @@ export class TransactionalReads {
     const foundRows: KeyValue[] = []
     const budgetedOptions = { budget: new Budget('rows'), ...options }
     const adaptivePageSize = new AdaptivePageSize(MAX_KEYS_PER_GET)
+    const readVersions = this.#newestVersions()
     for (let pendingKeys = keys; pendingKeys.length > 0;) {
       const batch = pendingKeys.slice(0, MAX_KEYS_PER_GET)
       const unansweredKeys: Uint8Array[] = []
       const sendBatch: BatchSender<Uint8Array> = async (takeKeys, key, deadline) => {
         let sentKeys: Uint8Array[] = []
-        const { response } = await adaptivePageSize.read(batch.length, (rowCount) =>
+        const getBatch = (fieldsOf: VersionFields, rowCount: number) =>
           this.#core.throttledCaller.call(
             {
               method: StoreService.method.txnBatchGet,
               methodIn: (route) => serviceOf(route).txnBatchGet,
               key,
               effect: 'read',
-              request: (context, route) => {
-                sentKeys = takeKeys(route, rowCount)
-                return {
-                  context: { ...context, isolationLevel: newestCommittedFields.isolationLevel },
-                  keys: sentKeys,
-                  startTs: newestCommittedFields.startTs,
-                }
-              },
+              request: (context, route) => ({
+                ...fieldsOf(context, route),
+                keys: (sentKeys = takeKeys(route, rowCount)),
+              }),
             },
             deadline,
-          ),
+          )
+        const { response } = await adaptivePageSize.read(batch.length, (rowCount) =>
+          readVersions((fieldsOf) => getBatch(fieldsOf, rowCount)),
         )
-        checkUnlocked(response.txnResult)
         // A missing row has an entry without a value. No row has an empty value.
         for (const row of response.kvs) if (row.value.length > 0) foundRows.push({ key: row.key, value: row.value })
         for (const unreadKey of unreadKeys(sentKeys, response.kvs)) unansweredKeys.push(unreadKey)
@@ -180,11 +172,14 @@ export class TransactionalReads {
     range: KeyRange,
     options: Omit<TransactionalScanOptions, 'keysOnly'> = {},
   ): AsyncGenerator<LockInfo, void, undefined> {
-    const pages = this.#readPages(range, options, {
-      methodOf: (service) => service.txnScanLock,
-      request: (context, { start, end }, limit) => {
-        return { context, maxTs: MAX_TS, startKey: start, endKey: end, limit, ...closeStream }
-      },
+    const pages = this.#readPages<TxnScanLockResponse, LockInfo>(range, options, {
+      read: (call) =>
+        call(
+          (service) => service.txnScanLock,
+          (context, _route, { start, end }, limit) => {
+            return { context, maxTs: MAX_TS, startKey: start, endKey: end, limit, ...closeStream }
+          },
+        ),
       itemsIn: ({ locks }) => locks,
     })
     return itemsOf(pages)
@@ -237,11 +232,65 @@ export class TransactionalReads {
     return Math.max(Number(startTimestamp?.physical ?? 0n), Number(systemTime))
   }
 
+  /**
+   * Reads the newest committed versions without side effects. "Read committed" returns them for any `start_ts`, but stores push
+   * later commits above the greatest `start_ts` of any read. So it is the lowest that the region accepts: 1, or one above the safe
+   * point that its store has named in a refusal. No transaction of that tenant can begin lower, so none is delayed.
+   */
+  #newestVersions(): VersionReader {
+    const { safePoints } = this.#core
+    // The prewrite of a pessimistic transaction stops a read with a greater `start_ts`, unless the read names it.
+    const ignoredLocks = new Set<bigint>()
+    return async (call) => {
+      for (;;) {
+        const sent = { regionId: 0, startTs: 0n }
+        try {
+          const result = await call((context, { id }) => {
+            Object.assign(sent, { regionId: id, startTs: (safePoints.get(id) ?? 0n) + 1n })
+            const isolationLevel = IsolationLevel.ReadCommitted
+            return { context: { ...context, isolationLevel, resolvedLocks: [...ignoredLocks] }, startTs: sent.startTs }
+          })
+          const lock = result.response.txnResult?.locked
+          if (lock === undefined) return result
+          if (ignoredLocks.has(lock.lockTs))
+            throw dingoError(Errno.ETXN_LOCK_CONFLICT, text('requestErrors.keyLocked', { key: text.key(lock.key) }))
+          ignoredLocks.add(lock.lockTs)
+        } catch (thrown) {
+          const safePoint = refusedSafePoint(thrown)
+          if (safePoint === undefined || safePoint < sent.startTs || safePoint >= MAX_TS) throw thrown
+          safePoints.set(sent.regionId, safePoint)
+        }
+      }
+    }
+  }
+
+  #scanRows<Item extends ScannedPair | LockInfo>(
+    range: KeyRange,
+    options: TransactionalScanOptions,
+    readVersions: VersionReader,
+    itemsIn: (response: TxnScanResponse) => readonly Item[],
+  ): Pages<Item> {
+    const read: PagedMethod<TxnScanResponse, Item>['read'] = (call) =>
+      readVersions((fieldsOf) =>
+        call(
+          (service) => service.txnScan,
+          (context, route, subrange, limit) => ({
+            ...fieldsOf(context, route),
+            range: { range: wireRangeOf(subrange), withStart: true, withEnd: false, sandbox: asksToCount(options) },
+            limit,
+            keyOnly: options.keysOnly ?? false,
+            ...closeStream,
+          }),
+        ),
+      )
+    return this.#readPages(range, options, { read, itemsIn })
+  }
+
   /** Reads a range region by region, and each region in pages. It yields no empty page. */
-  async *#readPages<Request extends Message, Response extends PageResponse, Item extends KeyValue | LockInfo>(
+  async *#readPages<Response extends PageResponse, Item extends KeyValue | LockInfo>(
     range: KeyRange,
     { limit = Infinity, pageSize, ...options }: TransactionalScanOptions,
-    { methodOf, request, itemsIn }: PagedMethod<Request, Response, Item>,
+    { read, itemsIn }: PagedMethod<Response, Item>,
   ): Pages<Item> {
     checkClientRange(range)
     let { start } = range
@@ -259,18 +308,20 @@ export class TransactionalReads {
       let { end } = range
       try {
         const { response, ...store } = await adaptivePageSize.read(Math.min(wantedRows, remainingItems), (rowCount) =>
-          this.#core.throttledCaller.call(
-            {
-              method: methodOf(StoreService.method),
-              methodIn: (route) => methodOf(serviceOf(route)),
-              key: firstKey,
-              effect: 'read',
-              request: (context, route) => {
-                end = smallerKey(range.end, route.range.end)
-                return request(context, { start: firstKey, end }, rowCount)
+          read((methodOf, request) =>
+            this.#core.throttledCaller.call(
+              {
+                method: methodOf(StoreService.method),
+                methodIn: (route) => methodOf(serviceOf(route)),
+                key: firstKey,
+                effect: 'read',
+                request: (context, route) => {
+                  end = smallerKey(range.end, route.range.end)
+                  return request(context, route, { start: firstKey, end }, rowCount)
+                },
               },
-            },
-            deadline,
+              deadline,
+            ),
           ),
         )
         const items = itemsIn(response)
@@ -313,16 +364,23 @@ export function unreadKeys(sentKeys: readonly Uint8Array[], returnedRows: readon
 
 type PageResponse = Message & Pick<TxnScanResponse, 'hasMore' | 'endKey' | 'streamMeta' | 'txnResult'>
 
-/** A method that reads a part of a region. */
-interface PagedMethod<Request extends Message, Response extends PageResponse, Item> {
-  readonly methodOf: (
-    service: ReturnType<typeof serviceOf>,
-  ) => DescMethodUnary<GenMessage<Request>, GenMessage<Response>>
-  readonly request: (
-    context: MessageInitShape<typeof ContextSchema>,
+/** The response of a store to the request for one page. */
+type Page<Response> = Pick<ScannedPage, 'address' | 'route'> & { readonly response: Response }
+
+/** Requests one page from the region that is due. */
+type PageCall<Response extends PageResponse> = <Request extends Message>(
+  methodOf: (service: ReturnType<typeof serviceOf>) => DescMethodUnary<GenMessage<Request>, GenMessage<Response>>,
+  request: (
+    context: RequestContext,
+    route: RegionRoute,
     subrange: KeyRange,
     limit: number,
-  ) => MessageInitShape<GenMessage<Request>>
+  ) => MessageInitShape<GenMessage<Request>>,
+) => Promise<Page<Response>>
+
+/** A method that reads a part of a region. */
+interface PagedMethod<Response extends PageResponse, Item> {
+  readonly read: (call: PageCall<Response>) => Promise<Page<Response>>
   readonly itemsIn: (response: Response) => readonly Item[]
 }
 
@@ -332,8 +390,9 @@ export function serviceOf({ type }: RegionRoute) {
   return type === 'DOCUMENT_REGION' ? DocumentService.method : StoreService.method
 }
 
-function checkUnlocked(result: TxnResultInfo | undefined): void {
-  const lock = result?.locked
-  if (lock === undefined) return
-  throw dingoError(Errno.ETXN_LOCK_CONFLICT, text('requestErrors.keyLocked', { key: text.key(lock.key) }))
+/** Returns the safe point that a refusal names. Only its text has it (CheckSafePointForRead in txn_engine_helper.cc). */
+function refusedSafePoint(thrown: unknown): bigint | undefined {
+  if (errnoOf(thrown) !== Errno.ETXN_LT_GC_SAFE_POINT) return undefined
+  const digits = /safe point (\d{1,19})\b/.exec(SandboxError.from(thrown).message)?.[1]
+  return digits === undefined ? undefined : BigInt(digits)
 }

@@ -3,7 +3,6 @@ import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { itemsOf, type Pages } from '#base/pages'
 import { text } from '#locales/database/text'
-import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { MetaService, TsoOpType } from '#proto/dingodb/meta_pb'
 import type { LockInfo } from '#proto/dingodb/store_pb'
 import type { KeyRange } from '../model/key-range'
@@ -14,7 +13,8 @@ import { RetryBackOff } from './calls/back-off'
 import type { OperationOptions } from './calls/deadline'
 import { retryBackOffMs } from './calls/retry-policy'
 import type { ClientCore } from './client-core'
-import { InspectionClient } from './inspection-client'
+import { CollectionWatch } from './collection-watch'
+import { howToStopCollection } from './common/advice-steps'
 import { asksToCount, type ScannedPair } from './scanned-pairs'
 import { MAX_PAGE_ROWS, TransactionalReads, type TransactionalScanOptions } from './transactional-reads'
 import { changesRow, readLockedValue, readLockOutcome } from './transactions/lock-outcome'
@@ -74,6 +74,7 @@ export class TransactionalSnapshot {
   readonly #core: ClientCore
   readonly #reads: TransactionalReads
   readonly #purpose: SnapshotPurpose
+  readonly #collection: CollectionWatch
   /** Transactions, by start timestamp, that have committed before the snapshot, but still have locks. */
   readonly #committedTransactions = new Set<bigint>()
   /** The start timestamps of transactions that are excluded from the snapshot. Stores ignore their locks. */
@@ -85,13 +86,13 @@ export class TransactionalSnapshot {
   #oracle: OracleState | undefined
   #initialization: Promise<{ readonly timestamp: bigint; readonly atMs: number }> | undefined
   #doubtfulRows = 0
-  #isCollecting = false
   #hasScanned = false
 
   constructor(core: ClientCore, purpose: SnapshotPurpose, earlier: TransactionalState) {
     this.#core = core
     this.#reads = new TransactionalReads(core)
     this.#purpose = purpose
+    this.#collection = new CollectionWatch(core)
     this.#timestamp = earlier.timestamp
     this.#oracle = earlier.oracle
   }
@@ -100,9 +101,9 @@ export class TransactionalSnapshot {
     return { timestamp: this.#timestamp, oracle: this.#oracle }
   }
 
-  /** Whether DingoDB was collecting garbage when the timestamp was fixed. */
-  get isCollecting(): boolean {
-    return this.#isCollecting
+  /** Whether rows were read from a region in which DingoDB can remove versions that the snapshot needs. */
+  get canLoseVersions(): boolean {
+    return this.#collection.canLoseVersions
   }
 
   /** The number of rows left out that are either newer than the snapshot, or whose version DingoDB has collected. */
@@ -110,19 +111,28 @@ export class TransactionalSnapshot {
     return this.#doubtfulRows
   }
 
-  /** Yields pages of the rows that transactions have written, in key order. They may exceed `limit`. */
-  async *scan(range: KeyRange, options: TransactionalScanOptions): Pages<ScannedPair> {
+  /**
+   * Yields pages of the rows that transactions have written, in key order. They may exceed `limit`.
+   * @param range must be within one region of DingoDB
+   * @param onLock is called with the key of a lock that has ended a page, after the rows before it
+   */
+  async *scan(
+    range: KeyRange,
+    options: TransactionalScanOptions,
+    onLock: (key: Uint8Array) => void,
+  ): Pages<ScannedPair> {
     this.#hasScanned = true
     const { limit = Infinity, pageSize, onlyCounts, ...callOptions } = options
     const { timestamp } = await this.initializeOnce(callOptions)
     if (timestamp === NEWEST) return yield* this.#reads.scanPages(range, options)
+    const canLoseVersions = this.#purpose !== 'page' && (await this.#collection.watch(range.start, callOptions))
     // A lock is an item, too, but may hide no row. So the limit only shortens the pages.
     const scanOptions = {
       ...callOptions,
       pageSize: limit < (pageSize ?? MAX_PAGE_ROWS) ? limit : pageSize,
-      onlyCounts: asksToCount({ onlyCounts, limit }) && !this.#isCollecting,
+      onlyCounts: asksToCount({ onlyCounts, limit }) && !canLoseVersions,
     }
-    let returnedKeys = this.#isCollecting ? this.#trackReturnedKeys(range.start) : undefined
+    let returnedKeys = canLoseVersions ? this.#trackReturnedKeys(range.start) : undefined
     const track = async (items: ReadonlyArray<KeyValue | LockInfo>, areReturned: boolean) => {
       if (returnedKeys === undefined) return
       if (returnedKeys.keys.size >= KEYS_PER_COMPARISON) {
@@ -141,6 +151,7 @@ export class TransactionalSnapshot {
       await track(rows, true)
       if (rows.length > 0) yield rows
       if (lock === undefined) continue
+      onLock(lock.key)
       const value = await this.#readLockedRow(lock, callOptions)
       await track([lock], value !== undefined || this.#committedTransactions.has(lock.lockTs))
       if (value !== undefined) yield [{ key: lock.key, value: options.keysOnly === true ? noBytes : value }]
@@ -160,10 +171,7 @@ export class TransactionalSnapshot {
       throw incompleteReadError('committedDuringRead', lock.key)
     }
     for (const returnedKeys of this.#uncheckedRanges) await this.#checkForCollectedRows(returnedKeys, options)
-    const { safePoint, isCollecting } = await this.#readGarbageCollection(options)
-    await this.initializeOnce(options)
-    const hasGcStarted = isCollecting && !this.#isCollecting
-    if (safePoint > timestamp || hasGcStarted) throw versionsCollectedError()
+    await this.#collection.verify(timestamp, options)
   }
 
   /**
@@ -179,7 +187,7 @@ export class TransactionalSnapshot {
     })
   }
 
-  /** Fixes the read timestamp and reads whether GC is running. Later calls return the first result. */
+  /** Fixes the read timestamp. Later calls return the first result. */
   initializeOnce({
     signal,
     timeoutMs,
@@ -190,10 +198,7 @@ export class TransactionalSnapshot {
       if (this.#timestamp === undefined && now !== undefined && now.term > 0n && now.timestamp >= now.bound)
         this.#oracle = { term: now.term, bound: now.bound }
       const timestamp = (this.#timestamp ??= now?.timestamp ?? NEWEST)
-      const atMs = this.#core.clock.monotonicMs()
-      const gcState = timestamp === NEWEST ? undefined : await this.#readGarbageCollection({ signal, timeoutMs })
-      this.#isCollecting = gcState?.isCollecting ?? false
-      return { timestamp, atMs }
+      return { timestamp, atMs: this.#core.clock.monotonicMs() }
     }
     this.#initialization ??= initialize()
     return this.#initialization
@@ -217,29 +222,6 @@ export class TransactionalSnapshot {
       }
     } catch (thrown) {
       if (isPage || isNotServed(thrown)) return undefined
-      throw thrown
-    }
-  }
-
-  /**
-   * Reads DingoDB's GC safe point, and whether GC is running. A sandbox cluster is not asked: its stores refuse a read
-   * whose versions are gone, and the request would advance its safe point.
-   */
-  async #readGarbageCollection(options: OperationOptions) {
-    const noGc = { safePoint: 0n, isCollecting: false }
-    if (this.#purpose === 'page' || (await new InspectionClient(this.#core).isSandbox(options))) return noGc
-    try {
-      const { getGCSafePoint } = CoordinatorService.method
-      const response = await this.#core.callCoordinator(
-        getGCSafePoint,
-        { getAllTenant: true },
-        this.#core.deadline(options),
-      )
-      let { safePoint } = response
-      for (const ofTenant of Object.values(response.tenantSafePoints)) if (ofTenant > safePoint) safePoint = ofTenant
-      return { safePoint, isCollecting: safePoint > 0n && !response.gcStop }
-    } catch (thrown) {
-      if (isNotServed(thrown)) return noGc
       throw thrown
     }
   }
@@ -298,8 +280,8 @@ export class TransactionalSnapshot {
   }
 
   /**
-   * Looks for rows that exist now, but not in the snapshot. DingoDB removes all versions below its safe point once a row has
-   * a newer one (DoGcCoreTxn in txn_engine_helper.cc, D13). Such a row looks like one that was inserted after the snapshot.
+   * Looks for rows that exist now, but not in the snapshot. A row whose version was removed looks like one that was inserted
+   * after the snapshot.
    */
   async #checkForCollectedRows(returnedKeys: ReturnedKeys, options: OperationOptions): Promise<void> {
     const scanOptions = { ...options, keysOnly: true, pageSize: KEYS_PER_COMPARISON, onIndexRegion: () => undefined }
@@ -318,12 +300,6 @@ const isVisible = (commitTs: bigint | undefined, timestamp: bigint): boolean =>
 
 const incompleteReadError = (reason: 'committedDuringRead' | 'undecidedRow' | 'mayBeCollected', key: Uint8Array) =>
   new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: text.key(key) }), {
+    advice: reason === 'mayBeCollected' ? howToStopCollection() : undefined,
     details: { reason, key: bytesToHex(key) },
-  })
-
-/** Creates the error for a read whose versions garbage collection may have removed. */
-export const versionsCollectedError = (cause?: unknown): SandboxError =>
-  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.versionsCollected'), {
-    details: { reason: 'versionsCollected' },
-    cause,
   })

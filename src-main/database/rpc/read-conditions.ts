@@ -18,13 +18,15 @@ export interface GuardContext {
   readonly isRequested?: boolean | undefined
   /** The newest timestamp that the coordinators reported. Default: none. */
   readonly currentTimestamp?: bigint | undefined
+  /** The safe points that stores have named, by region id. Default: none. */
+  readonly safePoints?: ReadonlyMap<number, bigint> | undefined
   /** The role of the called node. Default: unknown. */
   readonly nodeRole?: ClusterRole | undefined
 }
 
 /** The fields that conditions look at. Requests of several services share their names. */
 export interface ConditionalRequest {
-  readonly context?: { readonly isolationLevel?: IsolationLevel }
+  readonly context?: { readonly regionId?: bigint; readonly isolationLevel?: IsolationLevel }
   readonly startTs?: bigint
   readonly maxTs?: bigint
   readonly coprocessor?: unknown
@@ -63,13 +65,15 @@ export const refuseCoprocessor: ReadCondition = (request) =>
 
 /**
  * Refuses a read at a future timestamp. Since DingoDB 3.1, a read raises the region's maximum access timestamp to its
- * `start_ts`, and later transactions commit above it (store_service.cc, SetTxnAccessMaxTs).
+ * `start_ts`, and later transactions commit above it (store_service.cc, SetTxnAccessMaxTs). The lowest timestamp that the
+ * region accepts delays none, because no transaction can begin below it.
  */
-export const requirePastTimestamp: ReadCondition = (request, { currentTimestamp = 0n }) => {
+export const requirePastTimestamp: ReadCondition = (request, { currentTimestamp = 0n, safePoints }) => {
   const { context, startTs = 0n } = request
-  const readsLatestCommitted = startTs === 1n && context?.isolationLevel === IsolationLevel.ReadCommitted
+  const isLowest = startTs >= 1n && startTs <= (safePoints?.get(Number(context?.regionId)) ?? 0n) + 1n
+  const readsLatestCommitted = isLowest && context?.isolationLevel === IsolationLevel.ReadCommitted
   if (readsLatestCommitted || (startTs >= 1n && startTs <= currentTimestamp)) return request
-  return `Its start_ts ${startTs} could delay later transactions. Read with ReadCommitted and start_ts 1, or ask the coordinators for the current timestamp first.`
+  return `Its start_ts ${startTs} could delay later transactions. Ask the coordinators for the current timestamp first.`
 }
 
 /** Returns a changed copy of a request. It drops `$typeName`, because protobuf fills in missing fields only for plain objects. */
@@ -148,13 +152,13 @@ export const restrictDebugType: ReadCondition = (request, { isRequested }) => {
 }
 
 /**
- * Restricts DumpRegion to the first keys of a region on a store. It can crash a node with vector indexes
- * (debug_service.cc, DumpRawVectorRegion).
+ * Restricts DumpRegion to a few keys of a region on a store, and to the first ones unless the user has asked. It can crash a node
+ * with vector indexes (debug_service.cc, DumpRawVectorRegion).
  */
-export const restrictRegionDump: ReadCondition = (request, { nodeRole }) => {
+export const restrictRegionDump: ReadCondition = (request, { nodeRole, isRequested }) => {
   const { offset = 0n, limit = 0n } = request
   if (nodeRole !== ClusterRole.STORE) return 'It can crash nodes that are not stores. Read the region with a scan.'
-  if (offset < 0n || offset > MAX_DUMP_OFFSET || limit < 0) {
+  if (offset < 0n || (offset > MAX_DUMP_OFFSET && isRequested !== true) || limit < 0) {
     return `The node would read all keys before the offset ${offset}. Use at most ${MAX_DUMP_OFFSET}, or a scan.`
   }
   return BigInt(limit) > MAX_DUMPED_KEYS ? copyWith(request, { limit: MAX_DUMPED_KEYS }) : request

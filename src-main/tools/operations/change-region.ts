@@ -19,6 +19,7 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { findMiddleKey, neighboursOf } from '../inspection/changes/region-change'
+import { countReplicas } from '../inspection/comparison/count-replicas'
 import { ignoreCallFailure } from '../inspection/coverage'
 import { keyViewOf } from '../inspection/keys/key-view'
 import { type TextOrHex, parseTextOrHex } from '../inspection/keys/keyspace'
@@ -237,7 +238,7 @@ export async function planMove(
   }
 }
 
-/** Whether a store says that it lacks its replica of a region, or has it with other keys. @throws SandboxError CANCELLED, CLIENT_CLOSED */
+/** Whether a store says that it lacks its replica of a region, has it with other keys, or lacks rows of it. @throws SandboxError CANCELLED, CLIENT_CLOSED */
 async function hasBrokenReplica(
   client: ClusterClient,
   entry: RegionEntry,
@@ -247,7 +248,9 @@ async function hasBrokenReplica(
   const address = formatLocation(entry.peers.find((peer) => peer.storeId === storeId)?.serverLocation)
   try {
     const [record] = await client.inspection.node(address).regionInfo([entry.id], { signal })
-    return record === undefined || !isSameRange(keyRangeOf(record.definition?.range), entry.range)
+    if (record === undefined || !isSameRange(keyRangeOf(record.definition?.range), entry.range)) return true
+    if (await client.inspection.isSandbox({ signal })) return false
+    return (await countReplicas(client, entry, { signal })).lackingStoreIds.includes(storeId)
   } catch (thrown) {
     ignoreCallFailure(thrown)
     return errnoOf(thrown) === Errno.EREGION_NOT_FOUND

@@ -49,6 +49,8 @@ it('says that a scan is no snapshot, and fails one that a damaged block has ende
   cluster.store(region.leaderStoreId).damagedKey = Uint8Array.of(...region.range.start, ...Buffer.from('b'))
   await expect(run(readAll())).rejects.toMatchObject({ code: 'CLIENT_INCOMPLETE_READ' })
   region.storeIds = [region.leaderStoreId]
+  await expect(run(readAll())).rejects.toThrow(/has ended before the row \S+c, which exists/)
+  cluster.store(region.leaderStoreId).damagedUntil = region.range.end
   await expect(run(readAll())).rejects.toThrow(/returned 1 row, but its store last reported 3/)
   expect((await run(readAll({ compareReplicas: false }))).keys).toEqual(['a'])
 })

@@ -1,7 +1,7 @@
 // Usage: node test/support/fake-dingodb/run.mjs [options]
 // Runs a fake DingoDB cluster for the window and the command line, until it is interrupted.
 //
-//   --release VERSION  of DingoDB (default: 4.0.0)
+//   --release VERSION  of DingoDB (default: main-2026-09)
 //   --stores N         (default: 3)
 //   --coordinators N   (default: 3)
 //   --regions N        empty regions in addition to the recorded ones (default: 0)
@@ -28,7 +28,7 @@ export async function main(args: readonly string[]): Promise<number> {
   const { values } = parseArgs({
     args: [...args],
     options: {
-      release: { type: 'string', default: '4.0.0' },
+      release: { type: 'string', default: 'main-2026-09' },
       stores: { type: 'string', default: '3' },
       coordinators: { type: 'string', default: '3' },
       regions: { type: 'string', default: '0' },

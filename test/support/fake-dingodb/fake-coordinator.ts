@@ -233,10 +233,11 @@ export class FakeCoordinator extends FakeNode {
         this.running?.kind === 'backup' ? { isBackingUp: true, backupName: this.running.name } : {},
       registerRestoreStatus: () =>
         this.running?.kind === 'restore' ? { isRestoring: true, restoreName: this.running.name } : {},
-      getGCSafePoint: () => {
+      getGCSafePoint: ({ getAllTenant }) => {
         this.#requireLeader('meta')
-        const { isStopped, safePoint = cluster.timestamp() - (600_000n << 18n) } = cluster.garbageCollection
-        return { safePoint, gcStop: isStopped }
+        const { garbageCollection: collection } = cluster
+        const tenantSafePoints = Object.fromEntries(getAllTenant ? collection.tenantSafePoints : [])
+        return { safePoint: collection.safePointOf(), gcStop: collection.isStopped, tenantSafePoints }
       },
     })
   }
@@ -330,7 +331,7 @@ export class FakeCoordinator extends FakeNode {
         if (opType === TsoOpType.OP_GEN_TSO && cluster.writes !== undefined) return cluster.writes.newTimestamp()
         if (opType !== TsoOpType.OP_QUERY_TSO_INFO)
           throw dingoError(Errno.ENOT_SUPPORT, 'This would change the cluster.')
-        return this.#timestamps(cluster.timestamp())
+        return this.#timestamps(cluster.writes?.nextTimestamp ?? cluster.timestamp())
       },
       // Followers answer with the time at which they stopped leading.
       getTsoInfo: () => {
@@ -389,7 +390,7 @@ export class FakeCoordinator extends FakeNode {
     return {
       error: SUCCESS,
       opType: TsoOpType.OP_QUERY_TSO_INFO,
-      startTimestamp: { physical, logical: 0n },
+      startTimestamp: { physical, logical: timestamp % 2n ** 18n },
       savePhysical: physical + 2_000n,
       systemTime,
     }

@@ -9,11 +9,17 @@ import { GrpcChannels } from '#database/rpc/grpc/grpc-channels'
 import { LocalNetwork } from '#database/rpc/local/local-network'
 import { wireRangeOf } from '#database/rpc/messages/region'
 import { wrapChannels, type RpcChannels } from '#database/rpc/rpc-channel'
-import { ClusterRole, PeerRole, type RegionDefinitionSchema } from '#proto/dingodb/common_pb'
+import {
+  ClusterRole,
+  PeerRole,
+  RawEngine as RawEngineType,
+  type RegionDefinitionSchema,
+} from '#proto/dingodb/common_pb'
 import type { JobSchema } from '#proto/dingodb/coordinator_pb'
 import { SleepDrivenClock } from '#test/support/sleep-driven-clock'
 import { BrpcServer } from './brpc-server'
 import { EncodedAnswers } from './encoded-answers'
+import { FakeCollection } from './fake-collection'
 import { FakeCoordinator, type CoordinatorDuty } from './fake-coordinator'
 import { fakeDocumentRegion } from './fake-documents'
 import { fakeIndexParameter, fakeVectorRegion } from './fake-indexes'
@@ -24,7 +30,7 @@ import type { FakeListing } from './fake-tenants'
 import { FakeWrites } from './fake-writes'
 import { openEmptyData, openRecordedData } from './recorded-data'
 import { generatedRegions, recordedRegions, type FakeRegion, type RegionPlace } from './regions'
-import { isBefore, type Release } from './releases'
+import { defaultRelease, isBefore, type Release } from './releases'
 import { WebAndGrpcPort } from './web-and-grpc-port'
 
 export interface FakeDingoDBOptions {
@@ -87,8 +93,7 @@ export class FakeDingoDB {
   readonly fatalKeys = new Set<string>()
   /** The reason that an operator has given for making the cluster read-only. */
   forcedReadOnly: string | undefined
-  /** Default: on, with a safe point of ten minutes ago. */
-  readonly garbageCollection: { isStopped: boolean; safePoint?: bigint } = { isStopped: false }
+  readonly garbageCollection: FakeCollection = new FakeCollection(this)
   /** Wall time since which timestamps have not advanced. */
   timestampsStalledAtMs: number | undefined
   /** Default: the logs do not grow. */
@@ -107,7 +112,7 @@ export class FakeDingoDB {
   readonly #rawRows = new Map<number, number>()
 
   private constructor(options: FakeDingoDBOptions, data: RawEngine, noData: RawEngine) {
-    const { release = 'main-2026-09', coordinators = 3, stores = 3, announcedHost } = options
+    const { release = defaultRelease, coordinators = 3, stores = 3, announcedHost } = options
     this.clock = options.clock ?? (options.overGrpc === true ? new RealClock() : new SleepDrivenClock())
     this.data = data
     this.noData = noData
@@ -200,6 +205,8 @@ export class FakeDingoDB {
       tableId: BigInt(region.tableId),
       indexId: BigInt(region.indexId),
       partId: BigInt(region.partitionId),
+      tenantId: BigInt(region.tenantId ?? 0),
+      ...(region.usesBdb === true && { rawEngine: RawEngineType.RAW_ENG_BDB }),
       ...(region.index && { indexParameter: fakeIndexParameter() }),
     }
   }
@@ -240,6 +247,7 @@ export class FakeDingoDB {
 
   async close(): Promise<void> {
     for (const node of this.#servers.keys()) await this.stop(node)
+    this.writes?.close()
     await this.data.close()
     await this.noData.close()
   }

@@ -1,7 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { KeyValue } from '#base/bytes/bytes'
-import { encodeRange } from '#database/engine/mvcc/version-codec'
-import { transactionFamilies } from '#database/engine/transactions/transaction-records'
 import { rangeContains, rangeCovers, type KeyRange } from '#database/model/key-range'
 import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
 import { wireRangeOf } from '#database/rpc/messages/region'
@@ -13,7 +11,6 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
 import type { RegionChangeRecord } from '#proto/dingodb/store_internal_pb'
 import { StoreService, type Context } from '#proto/dingodb/store_pb'
-import { withDamagedBlock, type StoreData } from './damaged-block'
 import type { FakeDingoDB } from './fake-dingodb'
 import { indexCounts, indexReportOf, readyIndexesOf, triggerRebuild } from './fake-indexes'
 import { entriesOf, reportTimeOf } from './fake-load'
@@ -21,6 +18,7 @@ import { APPLIED_INDEX, FakeNode, raftStatusOf } from './fake-node'
 import { rawReads } from './raw-reads'
 import { asMapped, type FakeRegion } from './regions'
 import { versionInfoOf } from './releases'
+import { countReplica, dumpReplica, withDifferences, type StoreData } from './replica-data'
 import { transactionalReads } from './transactional-reads'
 
 /** The fields in which a store's report of its replica differs from the coordinators' map. */
@@ -57,6 +55,12 @@ export class FakeStore extends FakeNode {
   shortage: keyof typeof shortages | undefined
   /** The key whose block in an SST file is damaged. */
   damagedKey: Uint8Array | undefined
+  /** The key at which that block ends. Default: the block has one key. */
+  damagedUntil: Uint8Array | undefined
+  /** The stored keys that only this store lacks, as `withDifferences` names them. */
+  readonly lostKeys = new Set<string>()
+  /** The number of times that it has read a whole replica, to count it or to dump its end, by region id. */
+  readonly passes = new Map<number, number>()
   readonly #cluster: FakeDingoDB
   #replicasBeforeWipe: FakeRegion[] = []
   /** The number of requested snapshots, by region id. */
@@ -84,12 +88,12 @@ export class FakeStore extends FakeNode {
     return untilMs - ((untilMs + this.id * 1_700) % HEARTBEAT_MS)
   }
 
-  /** As the coordinators see it: they notice late that it is down. */
   /** The pairs that raw scans have not returned yet, by id. As in scan/scan.cc, a scan stays after its last pair until it is released. */
   readonly openScans = new Map<bigint, KeyValue[]>()
   /** The dropped regions whose rows this store still has. Only their jobs make it delete them. */
   readonly undeletedRegionIds = new Set<number>()
 
+  /** As the coordinators see it: they notice late that it is down. */
   get isOffline(): boolean {
     return this.#cluster.nowMs() - this.lastHeartbeatMs > OFFLINE_AFTER_MS
   }
@@ -129,7 +133,7 @@ export class FakeStore extends FakeNode {
   dataOf(context: Pick<Context, 'regionId'> | undefined): StoreData {
     const isEmpty = this.replicaOf(Number(context?.regionId))?.emptyStoreIds?.includes(this.id) === true
     const data = isEmpty ? this.#cluster.noData : this.#cluster.data
-    return this.damagedKey === undefined ? data : withDamagedBlock(data, this.damagedKey)
+    return withDifferences(data, this)
   }
 
   /** braft compacts a log only up to its previous snapshot. */
@@ -137,8 +141,8 @@ export class FakeStore extends FakeNode {
     return region.hasCompactedLog === true || (this.#snapshots.get(region.id) ?? 0) >= 2
   }
 
-  /** Checks a request as DingoDB does. @throws SandboxError DINGODB_ERROR */
-  regionFor(context: Context | undefined, asked: KeyRange | readonly Uint8Array[]): FakeRegion {
+  /** Returns the replica of a request, if it has the request's epoch. @throws SandboxError DINGODB_ERROR */
+  replicaFor(context: Context | undefined): FakeRegion {
     const region = this.replicaOf(Number(context?.regionId))
     if (region === undefined) throw dingoError(Errno.EREGION_NOT_FOUND, 'Not found region.')
     const epoch = context?.regionEpoch
@@ -153,6 +157,12 @@ export class FakeStore extends FakeNode {
         },
       })
     }
+    return region
+  }
+
+  /** Checks a request as DingoDB does. @throws SandboxError DINGODB_ERROR */
+  regionFor(context: Context | undefined, asked: KeyRange | readonly Uint8Array[]): FakeRegion {
+    const region = this.replicaFor(context)
     const isInside =
       'start' in asked ? rangeCovers(region.range, asked) : asked.every((key) => rangeContains(region.range, key))
     if (!isInside) throw dingoError(Errno.EKEY_OUT_OF_RANGE, 'Key out of range.')
@@ -263,6 +273,12 @@ export class FakeStore extends FakeNode {
         this.#snapshots.set(id, (this.#snapshots.get(id) ?? 0) + 1)
         return {}
       },
+      dumpRegion: async ({ regionId, offset, limit }) => {
+        const region = this.replicaOf(Number(regionId))
+        if (region === undefined) throw dingoError(Errno.EREGION_NOT_FOUND, 'Not found region')
+        if (offset > 0n) this.#notePass(region)
+        return { data: await dumpReplica(this.dataOf({ regionId }), region, Number(offset), Number(limit)) }
+      },
       debug: async ({ type, regionIds }) => {
         const regions =
           regionIds.length === 0 ? this.replicas : regionIds.flatMap((id) => this.replicaOf(Number(id)) ?? [])
@@ -320,24 +336,13 @@ export class FakeStore extends FakeNode {
     })
   }
 
-  /** Counts the keys of the fullest column family, and the bytes of all. */
-  async #count({ id, range }: FakeRegion) {
-    const data = this.dataOf({ regionId: BigInt(id) })
-    const families = Object.values(transactionFamilies).map((columnFamily) => ({
-      columnFamily,
-      range: encodeRange(range),
-    }))
-    let mostKeys = 0
-    let bytes = 0
-    for (const options of [{ range }, ...families]) {
-      let keys = 0
-      for await (const { key, value } of data.iterate(options)) {
-        keys += 1
-        bytes += key.length + value.length
-      }
-      mostKeys = Math.max(mostKeys, keys)
-    }
-    return { id: BigInt(id), rowCount: BigInt(mostKeys), regionSize: BigInt(bytes) }
+  #count(region: FakeRegion) {
+    this.#notePass(region)
+    return countReplica(this.dataOf({ regionId: BigInt(region.id) }), region)
+  }
+
+  #notePass({ id }: FakeRegion): void {
+    this.passes.set(id, (this.passes.get(id) ?? 0) + 1)
   }
 
   #recordOf(region: FakeRegion) {
@@ -363,13 +368,14 @@ export class FakeStore extends FakeNode {
     const { leaderStoreId, storeIds } = region
     const { load } = this.#cluster
     const sentMs = this.reportedAtMs
+    const index = APPLIED_INDEX + BigInt(region.writeCount ?? 0)
     const leader = leaderStoreId === 0 ? undefined : this.#cluster.store(leaderStoreId)
     const status = raftStatusOf(
       this,
       leader,
       storeIds.map((id) => this.#cluster.store(id)),
       failing,
-      load && { index: APPLIED_INDEX + entriesOf(load, region, sentMs), sentMs },
+      load === undefined ? { index } : { index: index + entriesOf(load, region, sentMs), sentMs },
     )
     return this.hasCompactedLog(region) ? { ...status, firstIndex: APPLIED_INDEX } : status
   }

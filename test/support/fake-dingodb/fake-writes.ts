@@ -1,5 +1,6 @@
 import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
+import type { Timer } from '#base/env'
 import { decideTransaction, keysToLoad } from '#database/engine/transactions/decide-transaction'
 import { KeyStates } from '#database/engine/transactions/key-states'
 import type {
@@ -7,6 +8,7 @@ import type {
   TransactionResponses,
   TransactionKind,
 } from '#database/engine/transactions/transaction-request'
+import { isTransactionalKey } from '#database/model/keys/store-key'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -23,10 +25,12 @@ import { fakeVectorRegion } from './fake-indexes'
 import type { FakeStore } from './fake-store'
 import { listedIndexMessage } from './fake-tenants'
 import type { FakeRegion } from './regions'
+import { countReplica } from './replica-data'
 
 const FIRST_TABLE_ID = 70_001
 /** Of keys or vectors in one request. */
 const MAX_ITEMS = 4_096
+const COUNT_INTERVAL_MS = 300_000
 const VECTOR_BOUND_BYTES = [9, 17]
 
 const illegal = (message: string) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
@@ -39,6 +43,7 @@ export class FakeWrites {
   /** The tables that clients have created. */
   readonly tables: TableDefinitionWithId[] = []
   readonly #cluster: FakeDingoDB
+  readonly #countTimers = new Map<number, Timer>()
   #nextId = FIRST_TABLE_ID
   #lastTimestamp = 0n
 
@@ -46,12 +51,17 @@ export class FakeWrites {
     this.#cluster = cluster
   }
 
+  /** The first timestamp that has not been allocated. */
+  get nextTimestamp(): bigint {
+    const now = this.#cluster.timestamp()
+    return now > this.#lastTimestamp ? now : this.#lastTimestamp + 1n
+  }
+
   /** Returns the answer to OP_GEN_TSO. */
   newTimestamp() {
     const { coordinators } = this.#cluster
     requireMajority(coordinators.filter(({ reachesPeers }) => !reachesPeers).length, coordinators.length)
-    const now = this.#cluster.timestamp()
-    this.#lastTimestamp = now > this.#lastTimestamp ? now : this.#lastTimestamp + 1n
+    this.#lastTimestamp = this.nextTimestamp
     const physical = this.#lastTimestamp >> 18n
     return { startTimestamp: { physical, logical: this.#lastTimestamp - (physical << 18n) }, count: 1n }
   }
@@ -166,7 +176,7 @@ export class FakeWrites {
       },
       // A read-only cluster still deletes.
       kvBatchDelete: async ({ context, keys }) => {
-        store.regionFor(context, keys)
+        this.#noteWrite(store.regionFor(context, keys), keys)
         const values = await data.getMany(keys)
         for (const key of keys) await data.write(new RawWriteBatch().delete(key))
         return { keyStates: values.map((value) => value !== undefined) }
@@ -174,6 +184,7 @@ export class FakeWrites {
       txnPrewrite: (value) => {
         const { primaryLock, startTs, lockTtl, txnSize, mutations } = value
         requireSet({ mutations, primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, txn_size: txnSize })
+        this.#cluster.garbageCollection.check(store, store.regionFor(value.context, []), startTs, 'Prewrite')
         return this.#transact(store, value.context, { case: 'prewrite', value })
       },
       txnPessimisticLock: (value) => {
@@ -257,7 +268,36 @@ export class FakeWrites {
     if (clusterIsReadOnly || clusterIsForceReadOnly)
       throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'cluster is set to read-only')
     region.isNeverWritten = false
+    this.#noteWrite(region, keys)
     return region
+  }
+
+  /**
+   * A leader counts the rows of a raw region every five minutes if its log has grown, with an ordinary scan
+   * (StoreRegionMetrics::CollectMetrics in metrics/store_metrics_manager.cc).
+   */
+  #noteWrite({ id }: FakeRegion, keys: readonly Uint8Array[]): void {
+    const cluster = this.#cluster
+    const region = cluster.region(id)
+    region.writeCount = (region.writeCount ?? 0) + 1
+    if (isTransactionalKey(region.range.start)) return
+    for (const key of keys) (region.writtenAt ??= new Map()).set(bytesToHex(key), cluster.timestamp())
+    if (this.#countTimers.has(id)) return
+    const count = async () => {
+      this.#countTimers.delete(id)
+      const counted = cluster.regions.get(id)
+      if (counted === undefined || counted.leaderStoreId === 0) return
+      const data = cluster.store(counted.leaderStoreId).dataOf({ regionId: BigInt(id) })
+      counted.reportedRows = Number((await countReplica(data, counted)).rowCount)
+    }
+    this.#countTimers.set(
+      id,
+      cluster.clock.setTimer(COUNT_INTERVAL_MS, () => void count()),
+    )
+  }
+
+  close(): void {
+    for (const timer of this.#countTimers.values()) timer.cancel()
   }
 
   async #transact<Kind extends TransactionKind>(

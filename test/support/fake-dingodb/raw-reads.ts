@@ -37,8 +37,13 @@ export function rawReads(cluster: FakeDingoDB, store: FakeStore): ServiceHandler
       scans.set(scanId, pairs)
       return { scanId, kvs: nextPage(scanId, maxFetchCnt).kvs }
     },
-    kvScanContinueV2: ({ scanId, maxFetchCnt }) => nextPage(scanId, maxFetchCnt),
-    kvScanReleaseV2({ scanId }) {
+    // Both check the epoch, but not the leader (ValidateKvScanContinueRequestV2 and ValidateKvScanReleaseRequestV2 in server/store_service.cc).
+    kvScanContinueV2({ context, scanId, maxFetchCnt }) {
+      store.replicaFor(context)
+      return nextPage(scanId, maxFetchCnt)
+    },
+    kvScanReleaseV2({ context, scanId }) {
+      store.replicaFor(context)
       scans.delete(scanId)
       return {}
     },

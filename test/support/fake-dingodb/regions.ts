@@ -18,6 +18,10 @@ export interface FakeRegion {
   readonly tableId: number
   readonly indexId: number
   readonly partitionId: number
+  /** Default 0. */
+  tenantId?: number
+  /** Whether its rows are in Berkeley DB, which has no compaction filter. */
+  usesBdb?: boolean
   /** In the order of the peers. */
   storeIds: readonly number[]
   /** 0 without a leader. */
@@ -34,6 +38,10 @@ export interface FakeRegion {
   isBusy?: boolean
   /** The number of rows that its leader counted last, which can be five minutes ago. */
   reportedRows?: number
+  /** The number of log entries that clients' writes have added. */
+  writeCount?: number
+  /** The timestamps of the last writes of raw rows, by key in hex. */
+  writtenAt?: Map<string, bigint>
   /** Whether a transfer's target fails to take over. DingoDB's job succeeds nevertheless, because it has no check. */
   keepsLeader?: boolean
   /** Wall time from which the coordinators have a report of its newest replica. */

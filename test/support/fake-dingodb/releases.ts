@@ -5,6 +5,9 @@ import type { VersionInfoSchema } from '#proto/dingodb/common_pb'
 export const releases = ['0.7.0', '0.8.0', '0.9.0', '1.0.0', '3.0.0', '3.1.0', '4.0.0', 'main-2026-09'] as const
 export type Release = (typeof releases)[number]
 
+/** The release of a fake for which a test names none. FAKE_DINGODB selects an older one for a whole run. */
+export const defaultRelease: Release = releases.find((each) => each === process.env['FAKE_DINGODB']) ?? 'main-2026-09'
+
 export const isBefore = (release: Release, other: Release): boolean =>
   releases.indexOf(release) < releases.indexOf(other)
 

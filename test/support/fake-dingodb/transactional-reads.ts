@@ -21,7 +21,7 @@ type Reads = Required<
 
 /** The methods that read transactional data. They note their side effects in `cluster.effects`. */
 export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Reads {
-  const { effects } = cluster
+  const { effects, garbageCollection: collection } = cluster
   const reader = (context: Context | undefined) => new TransactionReader(store.dataOf(context).snapshot())
   const isOld = isBefore(store.release, '0.9.0')
   const maxRows = isOld ? 2_048 : 40_960
@@ -44,7 +44,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
       if (startTs < 0n) return cluster.crash(store)
       access(startTs)
       const read = readOf(context, startTs)
-      store.regionFor(context, [key])
+      collection.check(store, store.regionFor(context, [key]), startTs, 'BatchGet')
       const { lock, ...found } = await reader(context).get(key, read)
       if (lock !== undefined) return { txnResult: { locked: lock } }
       return 'value' in found && found.value !== undefined ? { value: found.value } : {}
@@ -55,7 +55,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
       access(startTs)
       const read = readOf(context, startTs)
       checkLimit(keys.length, maxKeys)
-      store.regionFor(context, keys)
+      collection.check(store, store.regionFor(context, keys), startTs, 'BatchGet')
       const kvs = []
       for (const key of keys) {
         const found = await reader(context).get(key, read)
@@ -73,7 +73,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
       const rows = limit === 0 ? (streamMeta?.limit ?? 0) : limit
       checkLimit(rows, maxRows)
       const asked = plainRange(range)
-      store.regionFor(context, asked)
+      collection.check(store, store.regionFor(context, asked), startTs, 'Scan')
       const page = await reader(context).scan(asked, read, { rows, bytes: MAX_BYTES, keysOnly: keyOnly })
       noteStream(streamMeta, page.hasMore)
       return {

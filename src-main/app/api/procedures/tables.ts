@@ -95,11 +95,18 @@ const storedValue = bytesUpTo(8 * MAX_VALUE_BYTES)
 const timestamp = z.int64().min(0n)
 const range = z.strictObject({ start: keyBytes, end: keyBytes })
 const readPoint = z.strictObject({ range, timestamp, atMs: z.int(), historyStartTs: timestamp })
+/** A read has a gap at the end of each region, and before each lock. */
+const MAX_GAPS = 5 * MAX_REGIONS
 const exportPosition = z.strictObject({
   key: keyBytes,
   timestamp: timestamp.optional(),
   oracle: z.strictObject({ term: timestamp, bound: timestamp }).optional(),
   points: z.array(readPoint).max(MAX_REGIONS).readonly().optional(),
+  gaps: z
+    .array(range.extend({ earlierKeys: z.array(keyBytes).max(2).readonly().optional() }))
+    .max(MAX_GAPS)
+    .readonly()
+    .optional(),
   regions: z.array(z.strictObject({ id, range })).max(MAX_REGIONS).readonly().optional(),
 })
 

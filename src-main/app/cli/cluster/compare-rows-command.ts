@@ -86,8 +86,8 @@ function formatComparison(regions: readonly RegionRowComparison[], program: stri
 }
 
 function formatSummary(regions: readonly RegionRowComparison[]): string {
-  const byOutcome = groupBy(regions, ({ outcome }) => outcome)
-  const sentence = (outcome: RegionRowComparison['outcome'], describe: (regions: string) => string) => {
+  const byOutcome = groupBy(regions, ({ outcome, onlyEnds }) => (outcome === 'equal' && onlyEnds ? 'ends' : outcome))
+  const sentence = (outcome: RegionRowComparison['outcome'] | 'ends', describe: (regions: string) => string) => {
     const count = byOutcome.get(outcome)?.length ?? 0
     return count === 0 ? [] : [describe(pluralize(count, 'region'))]
   }
@@ -103,6 +103,8 @@ function formatSummary(regions: readonly RegionRowComparison[]): string {
         `All replicas have the same ${subject} in ${regionCount} (${pluralize(versions, 'stored version')}).`,
     ),
     ...(onlyNumbers ? [english(text('rowComparison.count.onlyNumbers'))] : []),
+    ...sentence('ends', (regionCount) => `All replicas have the same first and last rows in ${regionCount}.`),
+    ...(byOutcome.has('ends') ? [english(text('rowComparison.count.onlyEnds'))] : []),
   ]
   return sentences.join(' ') || 'No rows were compared: no selected region has more than one replica.'
 }

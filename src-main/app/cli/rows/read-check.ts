@@ -35,12 +35,11 @@ export async function checkCommandRead(
   ranges: readonly KeyRange[],
   options: ReadCheckOptions,
   signal: AbortSignal,
-  required = ranges,
 ): Promise<ReadCheck | undefined> {
   const client = cluster.client
   const names = foldersOf(client) && (await cluster.catalogue())
   checkedClients.add(client)
-  return checkRead(client, snapshot, ranges, { ...checkOptionsOf(options, signal), required, names })
+  return checkRead(client, snapshot, ranges, { ...checkOptionsOf(options, signal), names })
 }
 
 /** Runs {@link checkListedRows} with the command's options. */

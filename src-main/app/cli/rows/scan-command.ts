@@ -155,7 +155,7 @@ A list of rows compares them for each whole region that has returned fewer rows 
       // Missing rows cannot change a count that has reached its limit.
       if (failures.length === 0) {
         check = await (options.count && count < limit
-          ? checkCommandRead(cluster, snapshot, ranges, options, signal, required)
+          ? checkCommandRead(cluster, snapshot, ranges, options, signal)
           : checkCommandList(cluster, snapshot, options, signal))
       }
       if (snapshot.doubtfulRows > 0) {

@@ -74,15 +74,18 @@ export const en = {
   regionDropped: 'Rows may be missing: a region with keys of region {region} was dropped during the read. Try again.',
   noSnapshot:
     'These stores have no snapshots without transactions, so a row that changed during the read may be missing, or newer than the others.',
-  collecting: 'DingoDB is collecting garbage, so a row that was deleted during the read may be missing.',
+  collecting:
+    'This DingoDB can collect the old version of a row that changes, so a row that was deleted during the read may be missing.',
   changedDuringRead: 'The rows from {key} on changed while other regions were read. Read again.',
   newOracle:
     'The coordinators elected a new leader during the read, so the result may have part of a transaction. Read again.',
   findingMoment: 'Finding one moment of all regions',
   versionsCollected:
-    'Garbage collection may have removed versions that this read needs. Read again, or let the cluster keep old versions longer.',
+    'The safe point of garbage collection has passed the moment of this read, so versions that it needs may be gone. Read again, or let the cluster keep old versions longer.',
+  collectionBegan:
+    'Garbage collection has begun during the read, and may have removed versions that it needs. Read again.',
   mayBeCollected:
-    'The row {key} was written during the read, and DingoDB may have removed its earlier version. Stop garbage collection or the writes, and read again.',
+    'The row {key} was written during the read, and this DingoDB may have removed its earlier version. Stop garbage collection or the writes, and read again.',
   notOnStores: {
     index:
       'Region {region} is on index nodes, which store vectors instead of key-value pairs and do not answer {method}. Use its vector table.',

@@ -68,11 +68,13 @@ export const zhCN: Texts<typeof en> = {
   rangeDeleted: '结果可能缺少从 {key} 开始的行：读取期间那里可能有范围被删除，或有 Region 被删除或清空。请重新读取。',
   regionDropped: '可能缺少行：读取期间，含有 Region {region} 的键的 Region 被删除。请重试。',
   noSnapshot: '不使用事务时，这些 Store 没有快照，因此读取期间变化的行可能缺失，或比其他行更新。',
-  collecting: 'DingoDB 正在进行垃圾回收，因此读取期间被删除的行可能缺失。',
+  collecting: '此 DingoDB 可能回收发生变化的行的旧版本，因此读取期间被删除的行可能缺失。',
   changedDuringRead: '读取其他 Region 期间，从 {key} 开始的行发生了变化。请重新读取。',
   newOracle: '读取期间 Coordinator 选出了新的 leader，因此结果可能只包含某个事务的一部分。请重新读取。',
   findingMoment: '确定所有 Region 的同一时刻',
-  versionsCollected: '垃圾回收可能已清除本次读取所需的版本。请重新读取，或让集群将旧版本保留更久。',
+  versionsCollected:
+    '垃圾回收的安全点已越过本次读取的时刻，所需的版本可能已被清除。请重新读取，或让集群将旧版本保留更久。',
+  collectionBegan: '读取期间垃圾回收已开始，可能已清除本次读取所需的版本。请重新读取。',
   mayBeCollected: '行 {key} 在读取期间被写入，DingoDB 可能已清除它的旧版本。请停止垃圾回收或写入，然后重新读取。',
   notOnStores: {
     index: 'Region {region} 位于索引节点上。索引节点保存向量而不是键值对，不响应 {method}。请使用它的向量表。',

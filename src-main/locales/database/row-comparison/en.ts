@@ -52,6 +52,14 @@ export const en = {
       '{stores} each had {count} stored version at log entry {index}. | {stores} each had {count} stored versions at log entry {index}.',
     differ: 'The replicas of region {region} have different rows.',
     lacks: '{Store store} lacks rows: the count found {size} there, and {otherSize} on {store other}.',
+    lacksRow: '{Store store} lacks rows: it does not have the row {key} as {store other} has it.',
+    sameEnds: '{stores} had the same first and last rows.',
+    onlyEnds:
+      'Where the numbers of old versions differ, only the first and the last rows were compared. Each replica of this DingoDB drops old versions by itself.',
+    noEvidence:
+      'The numbers of versions differ, but no replica was found to lack a row. Replicas of a transactional table may drop old versions by themselves.',
+    behind: '{Store store} is still catching up.',
+    changed: 'The region has been split or merged on {store store} meanwhile.',
     size: '{count} stored version ({bytes} bytes) | {count} stored versions ({bytes} bytes)',
     notChecked: 'Not checked. {reason}',
     unsettled: 'The numbers did not settle, because writes keep arriving or a replica is catching up.',
@@ -65,7 +73,11 @@ export const en = {
     optionHint:
       'DingoDB can leave out the rows of a damaged file without an error. To notice that, every replica counts its rows.',
     differs: 'DingoDB may have left out rows. {findings}',
-    transfer: 'Run "region transfer {region} {store} --force", so that the replica with the most rows leads.',
+    hiddenRow:
+      'The scan of region {region} has ended before the row {key}, which exists. A file of its leader is probably damaged.',
+    hiddenAdvice:
+      "Read that store's log. To accept the rows before the damage, try again without comparing the replicas (--no-compare); a scan from that row gets those after it.",
+    transfer: 'Run "region transfer {region} {store} --force", so that a replica with all rows leads.',
     advice:
       'To accept the rows that the leaders have, try again without comparing the replicas (--no-compare). "region compare --rows" explains how to replace a replica.',
     unchecked:
@@ -76,7 +88,7 @@ export const en = {
       'Rows may be missing: regions have changed since the read, so not all replicas were compared. Try again.',
     failed: 'Rows may be missing: not all replicas were compared. {reason}',
     single:
-      '{count} region has only one replica, so rows that a damaged file hides would go unnoticed. | {count} regions have only one replica, so rows that a damaged file hides would go unnoticed.',
+      '{count} region has only one replica, so a damaged file could hide its last rows unnoticed. | {count} regions have only one replica, so a damaged file could hide their last rows unnoticed.',
   },
   skipped: {
     noAnswer: '{store} was not compared, because it does not answer.',

@@ -1,28 +1,30 @@
-// DingoDB answers a scan that meets a damaged block of an SST file as if the data ended there. The store's count of its
-// replica ends at the same block, so the counts of the other replicas reveal the loss. Counting makes every replica read
-// its whole region. So a list of rows asks for it only if the rows do not match the number that the store last reported.
+// DingoDB answers a scan that meets a damaged block of an SST file as if the data ended there, and the store's own counts end at the
+// same block. So each place where a read has found no further row needs other evidence. The cheapest is a later row (scan-end.ts).
+// After the last row of a region, only another replica can tell, and it reads its whole replica for that. Without one, a few later
+// keys are tried. Exports and counts always compare all replicas, which also finds one that was copied without its rows.
 
 import { Budget, MEBIBYTE } from '#base/budget'
 import { compareBytes } from '#base/bytes/bytes'
+import { lowerBound } from '#base/collections'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { ClusterSnapshot, RegionRead } from '#database/client/cluster-snapshot'
-import { intersectRanges, type KeyRange } from '#database/model/key-range'
+import type { ClusterSnapshot, RegionRead, ScanGap } from '#database/client/cluster-snapshot'
+import { intersectRanges, rangeCovers, type KeyRange } from '#database/model/key-range'
+import { isTransactionalKey } from '#database/model/keys/store-key'
+import type { MappedRegion } from '#database/model/mapped-region'
+import { storeIdsOf, type Region } from '#database/model/region'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { foldersOf, PastClient } from '../cluster-source'
 import { ignoreCallFailure } from '../coverage'
+import { readStores, runningStoreIds } from '../nodes/read-stores'
 import { splitByRegion, type RegionPart } from '../regions/split-by-region'
 import type { Catalogue } from '../tables/catalogue'
-import {
-  countReplicas,
-  describeLacking,
-  describeUncounted,
-  SETTLE_TIMEOUT_MS,
-  type ReplicaCounts,
-} from './count-replicas'
+import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from './count-replicas'
+import { takeSample } from './replica-sample'
+import { ScanEnd } from './scan-end'
 
 /** The result of {@link checkRead} if no replicas differ. */
 export interface ReadCheck {
@@ -56,10 +58,10 @@ export interface ReadCheck {
 export interface ReadCheckOptions {
   /** Whether the user has turned the check off. */
   readonly skipsComparison?: boolean | undefined
-  /** The ranges that must have regions. By default, all must. */
-  readonly required?: readonly KeyRange[]
   /** The tables, which name the keys that folders lack. Only a read of folders needs them. */
   readonly names?: Catalogue | undefined
+  /** The gaps of the read. By default, they are those of its snapshot. */
+  readonly gaps?: readonly ScanGap[] | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -70,10 +72,10 @@ const MAX_NOTES = 5
 
 /**
  * Checks a finished read of DingoDB by comparing the replicas of all regions in the ranges. Every replica reads its whole
- * region, so call it only if the user has asked to count or save rows. For folders, it says what they lack.
+ * region once, so call it only if the user has asked to count or save rows. For folders, it says what they lack.
  *
  * @returns undefined if there is nothing to say, as for our own stores, which report damage themselves
- * @throws SandboxError CLIENT_INCOMPLETE_READ if replicas differ; CANCELLED, CLIENT_CLOSED
+ * @throws SandboxError CLIENT_INCOMPLETE_READ if replicas differ, or a scan has missed rows; CANCELLED, CLIENT_CLOSED
  */
 export async function checkRead(
   client: ClusterClient,
@@ -81,14 +83,17 @@ export async function checkRead(
   ranges: readonly KeyRange[],
   options: ReadCheckOptions,
 ): Promise<ReadCheck | undefined> {
-  const { skipsComparison = false, names } = options
+  const { skipsComparison = false, names, gaps = snapshot?.state.gaps } = options
   const folders = foldersOf(client)
   if (folders !== undefined) {
     assert(names !== undefined, 'a read of folders has the names of their tables')
     return (await import('./check-folder-read')).checkFolderRead(folders, ranges, names)
   }
   if (client instanceof PastClient) return undefined
-  const check = skipsComparison || ranges.length === 0 ? undefined : await compareReplicas(client, ranges, options)
+  const check =
+    skipsComparison || ranges.length === 0
+      ? undefined
+      : await compareReplicas(client, ranges, { ...options, gaps }, snapshot?.required)
   return withCaveats(snapshot, check)
 }
 
@@ -99,8 +104,8 @@ export interface ListCheckOptions extends Pick<ReadCheckOptions, 'skipsCompariso
 }
 
 /**
- * Checks the regions that a list of rows has read from their start to their end. It compares the replicas of a region that has
- * returned fewer rows than its store has reported, or for which DingoDB reports no number, as with transactions.
+ * Checks the places at which a list of rows has found no further row. It compares all replicas of a region that it has read
+ * whole, if that has returned fewer rows than its store has reported, or if DingoDB reports no number, as with transactions.
  *
  * @returns `incomplete` only if rows are short of the report, and the replicas could not explain it
  * @throws as {@link checkRead}
@@ -111,38 +116,56 @@ export async function checkListedRows(
   { skipsComparison = false, signal, earlier }: ListCheckOptions,
 ): Promise<ReadCheck | undefined> {
   if (client instanceof PastClient) return undefined
-  if (skipsComparison || client.readsStoresAlone) return withCaveats(snapshot, undefined)
-  const differing: Array<{ region: number; counts: ReplicaCounts }> = []
+  if (skipsComparison) return withCaveats(snapshot, undefined)
+  const checker = new RegionChecker(client, snapshot.state.gaps, signal)
+  const failures: RegionFinding[] = []
   const notes: Text[] = []
   const doubtfulRegionIds: number[] = []
   let singleCount = 0
-  const checkRegion = async ({ id: region, range, start, rows: newRows, hasEnded }: RegionRead, position: number) => {
-    const before = (position === 0 || earlier?.rows === undefined ? earlier : undefined) ?? { start, rows: 0 }
-    if (!hasEnded || compareBytes(before.start, range.start) > 0) return
-    const rows = (before.rows ?? 0) + newRows
-    const { entry, status } = await client.regions.get(region, { signal })
-    const { keyCount = 0, sizeBytes = 0 } = status.size ?? {}
-    const reported = before.rows === undefined ? 0 : keyCount
+  const checkRegion = async (mapped: MappedRegion, read?: { rows: number; isReported: boolean; isPage: boolean }) => {
+    const { keyCount = 0, sizeBytes = 0 } = mapped.status.size ?? {}
+    const { id: region, type } = mapped.entry
+    const { rows = 0, isReported = false, isPage = false } = read ?? {}
+    const reported = isReported ? keyCount : 0
     const isShort = rows < reported * (1 - TOLERATED_SHORTFALL)
-    // Browsing must stay cheap for the cluster, so a small region that fits on one page is not counted without a sign.
-    const isGlance = earlier !== undefined && before.rows === 0 && sizeBytes <= MEBIBYTE
-    if (!isShort && (reported > 0 || isGlance)) return
-    const counts = entry.peers.length === 1 ? undefined : await countReplicas(client, entry, { signal, timeoutMs: 0 })
+    // Browsing must stay cheap for the cluster, so the replicas of a small region that fits on one page are not all counted.
+    const isGlance = isPage && sizeBytes <= MEBIBYTE
+    const countsAll = isShort || (read !== undefined && !isGlance && (reported === 0 || type !== 'STORE_REGION'))
+    const finding = await checker.check(mapped, countsAll)
+    const { counts, hiddenRow, end } = finding
     const lacking = counts?.counts.filter(({ storeId }) => counts.lackingStoreIds.includes(storeId)) ?? []
-    // A follower matters only if the rows are short, which suggests that it led during the read.
-    if (counts !== undefined && lacking.some(({ isLeader }) => isLeader || isShort)) differing.push({ region, counts })
-    const reason = counts === undefined ? [text('rowComparison.read.single', { count: 1 })] : describeUncounted(counts)
+    // A follower matters only if rows are missing, which suggests that it led during the read.
+    if (hiddenRow !== undefined || lacking.some(({ isLeader }) => isLeader || isShort || end?.hasRows === true))
+      failures.push(finding)
+    const isSingle = mapped.entry.peers.length === 1
+    const reason = isSingle
+      ? [text('rowComparison.read.single', { count: 1 })]
+      : counts
+        ? describeUncounted(counts)
+        : []
     if (reason.length === 0) return
     if (isShort) {
       doubtfulRegionIds.push(region)
       notes.unshift(text('rowComparison.read.short', { region, count: rows, reported, reason }))
-    } else if (counts !== undefined) notes.push(text('rowComparison.read.unchecked', { count: 1, region, reason }))
-    else singleCount += 1
+    } else if (!isSingle) notes.push(text('rowComparison.read.unchecked', { count: 1, region, reason }))
+    else if (countsAll) singleCount += 1
+  }
+  const checkRegionRead = async ({ id, range, start, rows, hasEnded }: RegionRead, position: number) => {
+    const before = (position === 0 || earlier?.rows === undefined ? earlier : undefined) ?? { start, rows: 0 }
+    const isWhole = hasEnded && compareBytes(before.start, range.start) <= 0
+    if (!isWhole && checker.gapsIn(range).length === 0) return
+    const mapped = await client.regions.get(id, { signal })
+    const isPage = earlier !== undefined && before.rows === 0
+    const whole = { rows: (before.rows ?? 0) + rows, isReported: before.rows !== undefined, isPage }
+    await checkRegion(mapped, isWhole ? whole : undefined)
+    if (rangeCovers(mapped.entry.range, range)) return
+    for (const { regionId = id } of await splitByRegion(client, [range], { signal }))
+      if (regionId !== id) await checkRegion(await client.regions.get(regionId, { signal }))
   }
   const semaphore = new Semaphore(MAX_PARALLEL_REGIONS)
   const checks = snapshot.regionReads.map((read, position) =>
     semaphore
-      .run(() => checkRegion(read, position))
+      .run(() => checkRegionRead(read, position))
       .catch((thrown: unknown) => {
         ignoreCallFailure(thrown)
         notes.push(text('rowComparison.read.failed', { reason: SandboxError.from(thrown).fullText }))
@@ -150,10 +173,78 @@ export async function checkListedRows(
   )
   await Promise.allSettled(checks)
   await Promise.all(checks)
-  if (differing.length > 0) throw differenceError(differing)
+  if (failures.length > 0) throw missingRowsError(failures)
   if (singleCount > 0) notes.push(text('rowComparison.read.single', { count: singleCount }))
   const outcome = doubtfulRegionIds.length > 0 ? 'incomplete' : undefined
   return withCaveats(snapshot, { outcome, notes: notes.slice(0, MAX_NOTES), doubtfulRegionIds })
+}
+
+/** What the check of one region has found. */
+interface RegionFinding {
+  readonly region: number
+  /** Undefined if the replicas were not compared. */
+  readonly counts?: ReplicaCounts | undefined
+  readonly end?: ScanEnd | undefined
+  /** A row after `end` that its scan does not get to. */
+  readonly hiddenRow?: Uint8Array | undefined
+}
+
+/** Checks the regions of one read. */
+class RegionChecker {
+  readonly #client: ClusterClient
+  readonly #gaps: readonly ScanGap[]
+  readonly #signal: AbortSignal | undefined
+  #stores: ReturnType<typeof readStores> | undefined
+
+  constructor(client: ClusterClient, gaps: readonly ScanGap[] = [], signal: AbortSignal | undefined) {
+    this.#client = client
+    this.#gaps = gaps.toSorted((left, right) => compareBytes(left.start, right.start))
+    this.#signal = signal
+  }
+
+  /** Returns the parts of the read's gaps that are in a range, in key order. */
+  gapsIn(range: KeyRange): ScanGap[] {
+    const countBefore = (key: Uint8Array) => lowerBound(this.#gaps, ({ start }) => compareBytes(start, key) < 0)
+    return this.#gaps.slice(Math.max(0, countBefore(range.start) - 1), countBefore(range.end)).flatMap((gap) => {
+      const part = intersectRanges(gap, range)
+      return part === undefined ? [] : { ...gap, ...part }
+    })
+  }
+
+  /** @param countsAll whether to compare all replicas even if nothing is in doubt @throws the errors of scans and coordinators */
+  async check({ entry, status }: MappedRegion, countsAll: boolean): Promise<RegionFinding> {
+    const client = this.#client
+    const signal = this.#signal
+    const region = entry.id
+    const end = await ScanEnd.find(client, entry.range, this.gapsIn(entry.range), signal)
+    if (!countsAll && (end === undefined || (await this.#followerConfirms(entry, status.lastLeaderId, end))))
+      return { region }
+    // Scans of vectors have no gaps.
+    const hasGaps = entry.type === 'STORE_REGION' || isTransactionalKey(entry.range.start)
+    const reaches = hasGaps ? async (key: Uint8Array) => (await end?.reaches(key)) ?? true : undefined
+    const options = { signal, timeoutMs: 0, afterRead: { reaches } }
+    const counts = entry.peers.length === 1 ? undefined : await countReplicas(client, entry, options)
+    const isDecided =
+      counts !== undefined && (counts.lackingStoreIds.length > 0 || describeUncounted(counts).length === 0)
+    return { region, counts, end, hiddenRow: isDecided ? undefined : await end?.findHiddenRow() }
+  }
+
+  /** Returns whether the scan gets to the last key of the first follower that answers. */
+  async #followerConfirms(region: Region, leaderId: number | undefined, end: ScanEnd): Promise<boolean> {
+    const client = this.#client
+    const signal = this.#signal
+    const followerIds = storeIdsOf(region).filter((id) => id !== leaderId)
+    if (region.peers.length === 1) return false
+    const stores = await (this.#stores ??= readStores(client, client.clock.wallTimeMs(), { signal }))
+    const runningIds = runningStoreIds(stores)
+    for (const store of stores.filter(({ id }) => followerIds.includes(id) && runningIds.has(id))) {
+      const sample = await takeSample(client, store, region, signal).catch(ignoreCallFailure)
+      if (sample === undefined || sample.isLeader) continue
+      // A follower without rows is no witness for a leader that has some.
+      return sample.last === undefined ? compareBytes(end.key, region.range.start) <= 0 : end.reaches(sample.last.key)
+    }
+    return false
+  }
 }
 
 function withCaveats(snapshot: ClusterSnapshot | undefined, check: ReadCheck | undefined): ReadCheck | undefined {
@@ -165,15 +256,23 @@ function withCaveats(snapshot: ClusterSnapshot | undefined, check: ReadCheck | u
 async function compareReplicas(
   client: ClusterClient,
   ranges: readonly KeyRange[],
-  { required = ranges, signal }: ReadCheckOptions,
+  { gaps, signal }: ReadCheckOptions,
+  required = ranges,
 ): Promise<ReadCheck | undefined> {
   const listParts = () => splitByRegion(client, ranges, { signal, budget: new Budget('regions') })
-  const countsByRegion = new Map<number, ReplicaCounts | 'single'>()
+  const findings: RegionFinding[] = []
   const doubts: Text[] = []
   try {
     if (await client.inspection.isSandbox({ signal })) return undefined
     const parts = await listParts()
-    await countRegions(client, new Set(parts.flatMap(({ regionId }) => regionId ?? [])), countsByRegion, signal)
+    const checker = new RegionChecker(client, gaps, signal)
+    const remainingIds = new Set(parts.flatMap(({ regionId }) => regionId ?? [])).values()
+    const workers = Array.from({ length: MAX_PARALLEL_REGIONS }, async () => {
+      for (const id of remainingIds) findings.push(await checker.check(await client.regions.get(id, { signal }), true))
+    })
+    // All workers end first, so that a failure hides no difference.
+    await Promise.allSettled(workers)
+    await Promise.all(workers)
     const hasGap = parts.some(
       ({ regionId, range }) => regionId === undefined && required.some((other) => intersectRanges(other, range)),
     )
@@ -183,10 +282,10 @@ async function compareReplicas(
     ignoreCallFailure(thrown)
     doubts.push(text('rowComparison.read.failed', { reason: SandboxError.from(thrown).fullText }))
   }
-  const counted = [...countsByRegion].flatMap(([region, counts]) => (counts === 'single' ? [] : { region, counts }))
   // A follower matters, too, because it may have been the leader during the read.
-  const differing = counted.filter(({ counts }) => counts.lackingStoreIds.length > 0)
-  if (differing.length > 0) throw differenceError(differing)
+  const failures = findings.filter(({ counts, hiddenRow }) => hiddenRow !== undefined || counts?.lackingStoreIds.length)
+  if (failures.length > 0) throw missingRowsError(failures)
+  const counted = findings.flatMap(({ region, counts }) => (counts === undefined ? [] : { region, counts }))
   const unchecked = counted.filter(({ counts }) => describeUncounted(counts).length > 0)
   if (unchecked[0] !== undefined) {
     const { region, counts } = unchecked[0]
@@ -194,31 +293,9 @@ async function compareReplicas(
       text('rowComparison.read.unchecked', { count: unchecked.length, region, reason: describeUncounted(counts) }),
     )
   }
-  const singleCount = countsByRegion.size - counted.length
+  const singleCount = findings.length - counted.length
   const notes = singleCount > 0 ? [...doubts, text('rowComparison.read.single', { count: singleCount })] : doubts
   return { outcome: doubts.length > 0 ? 'incomplete' : singleCount > 0 ? 'single' : 'equal', notes }
-}
-
-/** Fills `countsByRegion`. It throws only after all workers have ended, so that a failure hides no difference. */
-async function countRegions(
-  client: ClusterClient,
-  regionIds: ReadonlySet<number>,
-  countsByRegion: Map<number, ReplicaCounts | 'single'>,
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  // The regions share the time to settle, so that a large, busy table is not read again and again.
-  const deadlineMs = client.clock.monotonicMs() + SETTLE_TIMEOUT_MS
-  const remainingIds = regionIds.values()
-  const runWorker = async () => {
-    for (const id of remainingIds) {
-      const { entry } = await client.regions.get(id, { signal })
-      const options = { signal, timeoutMs: deadlineMs - client.clock.monotonicMs() }
-      countsByRegion.set(id, entry.peers.length === 1 ? 'single' : await countReplicas(client, entry, options))
-    }
-  }
-  const workers = Array.from({ length: MAX_PARALLEL_REGIONS }, runWorker)
-  await Promise.allSettled(workers)
-  await Promise.all(workers)
 }
 
 const areSameParts = (before: readonly RegionPart[], after: readonly RegionPart[]): boolean =>
@@ -228,19 +305,24 @@ const areSameParts = (before: readonly RegionPart[], after: readonly RegionPart[
     return other !== undefined && other.regionId === regionId && compareBytes(other.range.end, range.end) === 0
   })
 
-/** Names every region that differs, because the advice ends with a read that is not checked. */
-function differenceError(differing: ReadonlyArray<{ region: number; counts: ReplicaCounts }>): SandboxError {
-  const findings = differing.flatMap(({ region, counts }) => [
-    text('rowComparison.count.differ', { region }),
-    ...describeLacking(counts),
-  ])
-  const transfers = differing.flatMap(({ region, counts: { counts, lackingStoreIds } }) => {
+/** Names every region that lacks rows, because the advice ends with a read that is not checked. */
+function missingRowsError(failures: readonly RegionFinding[]): SandboxError {
+  const findings = failures.flatMap(({ region, counts, hiddenRow }) =>
+    hiddenRow !== undefined
+      ? text('rowComparison.read.hiddenRow', { region, key: text.key(hiddenRow) })
+      : [text('rowComparison.count.differ', { region }), ...(counts === undefined ? [] : describeLacking(counts))],
+  )
+  const transfers = failures.flatMap(({ region, counts: { counts = [], lackingStoreIds = [] } = {} }) => {
     const fullest = counts.filter(({ storeId }) => !lackingStoreIds.includes(storeId))
     if (fullest[0] === undefined || fullest.some(({ isLeader }) => isLeader)) return []
     return text('rowComparison.read.transfer', { region, store: fullest[0].storeId })
   })
+  const replicasDiffer = failures.some(({ hiddenRow }) => hiddenRow === undefined)
   return new SandboxError('CLIENT_INCOMPLETE_READ', text('rowComparison.read.differs', { findings }), {
-    advice: [...transfers, text('rowComparison.read.advice')],
-    details: { reason: 'replicasDiffer', regionIds: differing.map(({ region }) => region) },
+    advice: [...transfers, text(replicasDiffer ? 'rowComparison.read.advice' : 'rowComparison.read.hiddenAdvice')],
+    details: {
+      reason: replicasDiffer ? 'replicasDiffer' : 'rowsHidden',
+      regionIds: failures.map(({ region }) => region),
+    },
   })
 }

@@ -40,7 +40,9 @@ export interface RegionRowComparison {
   readonly difference?: DifferingRow
   /** Whether only the numbers of versions and bytes were compared, as in DingoDB. */
   readonly onlyNumbers?: boolean
-  /** The stores whose numbers are too low, and sentences that give the numbers and the repair. */
+  /** Whether only the first and last rows were compared, because the replicas drop old versions by themselves. */
+  readonly onlyEnds?: boolean
+  /** The stores that lack rows, and sentences that give the evidence and the repair. */
   readonly lacking?: { readonly storeIds: readonly number[]; readonly description: readonly Text[] }
 }
 
@@ -144,11 +146,12 @@ function comparisonOfCounts(regionId: number, result: ReplicaCounts): Omit<Regio
   const { counts, logIndex, lackingStoreIds: storeIds } = result
   const notCompared = describeUncounted(result).map((reason) => text('rowComparison.count.notChecked', { reason }))
   const comparedStoreIds = counts.map(({ storeId }) => storeId)
-  const commonFields = { regionId, logIndex, comparedStoreIds, notCompared, onlyNumbers: true }
   const [store] = storeIds
+  const onlyEnds = counts.length > 0 && (store === undefined ? logIndex === undefined : result.lackedRows !== undefined)
+  const commonFields = { regionId, logIndex, comparedStoreIds, notCompared, onlyNumbers: !onlyEnds, onlyEnds }
   if (store === undefined) {
     const outcome = notCompared.length > 0 ? 'incomplete' : 'equal'
-    return { ...commonFields, outcome, versionCount: counts[0]?.versions ?? 0 }
+    return { ...commonFields, outcome, versionCount: onlyEnds ? 0 : (counts[0]?.versions ?? 0) }
   }
   const description = [
     ...describeLacking(result),

@@ -1,40 +1,36 @@
-// DingoDB cannot compare the rows of replicas, but a store can count the stored versions of its replica and their bytes
-// (debug_service.cc, GetRegionActualMetrics). Only log entries change these numbers, since garbage collection goes through
-// the log, too. So replicas that have applied the same entry must have the same numbers. A count does not name its entry,
-// so we read the Raft status before and after it, and repeat until all replicas were counted at the same entry.
+// DingoDB cannot compare the rows of replicas, but a store can count the stored versions of its replica and their bytes. Without
+// transactions, only log entries change these numbers, since that garbage collection goes through the log, too. So replicas that
+// have applied the same entry must have the same numbers, and we repeat until all were counted at one entry. With transactions,
+// equal numbers still mean equal rows, but different ones mean nothing, and the rows at both ends decide (edge-rows.ts).
 
+import { compareBytes } from '#base/bytes/bytes'
+import { maxOf } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
+import { MAX_TS } from '#database/engine/transactions/transaction-records'
+import { isTransactionalKey } from '#database/model/keys/store-key'
+import { timestampAt } from '#database/model/keys/timestamp'
 import { storeIdsOf, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
+import { errnoOf, isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { RaftNodeState, StoreRegionState } from '#proto/dingodb/common_pb'
-import { DebugType } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ignoreCallFailure } from '../coverage'
 import { readStores, runningStoreIds } from '../nodes/read-stores'
-import { contactStore } from '../nodes/store-identity'
-
-/** The size of one replica. */
-export interface ReplicaCount {
-  readonly storeId: number
-  readonly isLeader: boolean
-  /** The number of keys in the fullest column family, including old versions and deletions. */
-  readonly versions: number
-  /** The size of the keys and values in all column families. */
-  readonly bytes: number
-}
+import { findLackedRow, readEdgeRows, type EdgeRows } from './edge-rows'
+import { readLogPosition, takeSample, type ReplicaCount, type Sample, type StoredKey } from './replica-sample'
 
 /** The result of {@link countReplicas}. The running replicas agree if `lackingStoreIds` and `notChecked` are empty. */
 export interface ReplicaCounts {
-  /** The numbers that were compared; empty if none could be. */
+  /** The numbers of the replicas that were compared; empty if none could be. */
   readonly counts: readonly ReplicaCount[]
-  /** The log entry at which the replicas were counted; undefined if the numbers did not settle. */
+  /** The log entry at which the numbers were compared; undefined if they did not settle, or did not decide. */
   readonly logIndex: number | undefined
   /** The stores whose replica has less than another one. */
   readonly lackingStoreIds: readonly number[]
+  /** For each of them, a row that it lacks. It is undefined if the numbers are the evidence. */
+  readonly lackedRows?: ReadonlyArray<{ readonly storeId: number; readonly otherId: number; readonly key: Uint8Array }>
   /** One sentence for each reason why running replicas were not compared. */
   readonly notChecked: readonly Text[]
   /** The running stores that have no replica of the region, as after a lost disk. `notChecked` names them, too. */
@@ -43,30 +39,43 @@ export interface ReplicaCounts {
   readonly downStoreIds: readonly number[]
 }
 
-/** A count that includes the entries up to `minIndex`, and none after `maxIndex`. */
-interface Sample extends ReplicaCount {
-  readonly minIndex: number
-  readonly maxIndex: number
+/** The options of {@link countReplicas}. `timeoutMs` limits the wait for the numbers to settle, and is 10,000 by default. */
+export interface CountOptions extends OperationOptions {
+  /**
+   * Set after a read, which one count of each replica should confirm even during writes. The replicas then agree unless one
+   * begins late, ends early, or is smaller than the writes explain.
+   */
+  readonly afterRead?:
+    | {
+        /** Returns whether the leader's scan gets to a row at or after the key. */
+        readonly reaches?: ((key: Uint8Array) => Promise<boolean>) | undefined
+      }
+    | undefined
 }
+
+type Verdict = Pick<ReplicaCounts, 'counts' | 'logIndex' | 'lackingStoreIds' | 'lackedRows'>
 
 /** Each round reads the whole region, so a large region gets only the rounds that {@link findLackingDuringWrites} needs. */
 const MIN_ROUNDS = 3
 const ROUND_PAUSE_MS = 250
-/** The default time for which a count is repeated during writes. */
-export const SETTLE_TIMEOUT_MS = 10_000
-const COUNT_TIMEOUT_MS = 60_000
+const SETTLE_TIMEOUT_MS = 10_000
+/** The time that a healthy follower gets to apply what another replica has, at least. */
+const CATCH_UP_MS = 2_000
+/** The most keys that one request writes (max_batch_count and max_prewrite_count in store_service.cc). */
+const MAX_KEYS_PER_ENTRY = 4_096
+/** While rows are appended, replicas that are counted together end at different keys, which are all younger than this. */
+const RECENT_WRITE_MS = 60_000
 
 /**
  * Compares the replicas of a region in DingoDB by counting. Each store reads the whole region, so call it only for a
- * comparison or change that the user has requested.
+ * read, comparison or change that the user has requested.
  *
- * @param options `timeoutMs` limits the wait for the numbers to settle, and is 10,000 by default
  * @throws the errors of the coordinators; SandboxError CANCELLED, CLIENT_CLOSED
  */
 export async function countReplicas(
   client: ClusterClient,
   region: Region,
-  { signal, timeoutMs = SETTLE_TIMEOUT_MS }: OperationOptions = {},
+  { signal, timeoutMs = SETTLE_TIMEOUT_MS, afterRead }: CountOptions = {},
 ): Promise<ReplicaCounts> {
   const { clock } = client
   const stores = await readStores(client, clock.wallTimeMs(), { signal })
@@ -80,7 +89,7 @@ export async function countReplicas(
   let hasLeader = false
   const addSample = async ([store, samples]: [Store, Sample[]]) => {
     try {
-      const sample = await takeSample(client, store, region.id, signal, () => (hasLeader = true))
+      const sample = await takeSample(client, store, region, signal, () => (hasLeader = true))
       if (sample !== undefined) samples.push(sample)
     } catch (thrown) {
       ignoreCallFailure(thrown)
@@ -92,14 +101,17 @@ export async function countReplicas(
     }
   }
   const deadlineMs = clock.monotonicMs() + timeoutMs
+  const judge = new Judge(client, region, { signal, afterRead }, deadlineMs)
   for (let round = 1; ; round++) {
     await Promise.all(Array.from(samplesByStore, addSample))
     const histories = [...samplesByStore.values()]
     if (histories.length === 0 && notChecked.length > 0) break
-    const result = hasLeader ? (compareAtSameEntry(histories) ?? findLackingDuringWrites(histories)) : undefined
-    if (result !== undefined) return { ...result, notChecked, missingStoreIds, downStoreIds }
-    if (round >= MIN_ROUNDS && (!hasLeader || clock.monotonicMs() >= deadlineMs)) {
-      notChecked.push(text(hasLeader ? 'rowComparison.count.unsettled' : 'rowComparison.count.noLeader'))
+    const verdict = hasLeader ? await judge.decide(histories) : undefined
+    if (verdict !== undefined && 'counts' in verdict) return { ...verdict, notChecked, missingStoreIds, downStoreIds }
+    if (verdict !== undefined || (round >= MIN_ROUNDS && (!hasLeader || clock.monotonicMs() >= deadlineMs))) {
+      notChecked.push(
+        verdict?.doubt ?? text(hasLeader ? 'rowComparison.count.unsettled' : 'rowComparison.count.noLeader'),
+      )
       break
     }
     await clock.sleep(ROUND_PAUSE_MS, signal)
@@ -107,8 +119,17 @@ export async function countReplicas(
   return { counts: [], logIndex: undefined, lackingStoreIds: [], notChecked, missingStoreIds, downStoreIds }
 }
 
-/** Returns one sentence for each replica that lacks rows, with its numbers and those of the fullest replica. */
-export function describeLacking({ counts, lackingStoreIds }: ReplicaCounts): readonly Text[] {
+/** Returns one sentence for each replica that lacks rows: with such a row, or with its numbers and those of the fullest replica. */
+export function describeLacking({ counts, lackingStoreIds, lackedRows }: ReplicaCounts): readonly Text[] {
+  if (lackedRows !== undefined) {
+    return lackedRows.map(({ storeId, otherId, key }) =>
+      text('rowComparison.count.lacksRow', {
+        store: text.node(storeId),
+        other: text.node(otherId),
+        key: text.key(key),
+      }),
+    )
+  }
   const fullest = counts.toSorted(bySize).at(-1)
   if (fullest === undefined) return []
   const sizeOf = ({ versions, bytes }: ReplicaCount) => text('rowComparison.count.size', { count: versions, bytes })
@@ -126,36 +147,147 @@ export const describeUncounted = ({ downStoreIds, notChecked }: ReplicaCounts): 
   ...notChecked,
 ]
 
-/** Counts one replica. Returns undefined while it is being created, split or merged. `onLeader` is called even if its count fails. */
-async function takeSample(
-  client: ClusterClient,
-  store: Store,
-  regionId: number,
-  signal: AbortSignal | undefined,
-  onLeader: () => void,
-): Promise<Sample | undefined> {
-  const node = await contactStore(client, store, { signal })
-  const readStatus = async () => (await node.raftStatus([regionId], { signal }))[0]?.raftStatus
-  // The new region of a split gets its keys through the log of its parent, so its own index does not show them.
-  if ((await node.regionInfo([regionId], { signal }))[0]?.state !== StoreRegionState.NORMAL) return undefined
-  const before = await readStatus()
-  if (before?.raftState === RaftNodeState.STATE_LEADER) onLeader()
-  const countOptions = { signal, isRequested: true, timeoutMs: COUNT_TIMEOUT_MS }
-  const { regionActualMetrics } = await node.debug(DebugType.STORE_REGION_ACTUAL_METRICS, [regionId], countOptions)
-  const after = await readStatus()
-  const metrics = regionActualMetrics?.regionMetricses[0]
-  if (before === undefined || metrics === undefined || after === undefined)
-    throw new SandboxError('RPC_FAILED', text('rowComparison.count.noNumbers'))
-  return {
-    storeId: store.id,
-    versions: Number(metrics.rowCount),
-    bytes: Number(metrics.regionSize),
-    minIndex: Number(before.knownAppliedIndex),
-    // The applied index moves only after a batch of entries has been written.
-    maxIndex: Math.max(Number(after.committedIndex), Number(after.knownAppliedIndex)),
-    isLeader: after.raftState === RaftNodeState.STATE_LEADER,
+/** Decides what the counts of a region mean. */
+class Judge {
+  readonly #client: ClusterClient
+  readonly #region: Region
+  readonly #options: CountOptions
+  readonly #deadlineMs: number
+  /** Whether different numbers show that rows are lacking. */
+  #trustsNumbers: boolean
+  #hasEqualEnds = false
+
+  constructor(client: ClusterClient, region: Region, options: CountOptions, deadlineMs: number) {
+    this.#client = client
+    this.#region = region
+    this.#options = options
+    this.#deadlineMs = deadlineMs
+    this.#trustsNumbers = !isTransactionalKey(region.range.start) || region.rawEngine === 'RAW_ENG_BDB'
+  }
+
+  /** Returns the verdict, a reason why there can be none, or undefined if another round may bring one. */
+  async decide(histories: Histories): Promise<Verdict | { readonly doubt: Text } | undefined> {
+    const exact = compareAtSameEntry(histories)
+    if (exact !== undefined && (this.#trustsNumbers || exact.lackingStoreIds.length === 0)) return exact
+    const samples = histories.flatMap((each) => each.slice(-1))
+    if (samples.length < histories.length) return undefined
+    const agreement = { counts: samples, logIndex: undefined, lackingStoreIds: [] }
+    try {
+      if (this.#trustsNumbers)
+        return (
+          findLackingDuringWrites(histories) ??
+          ((await this.#confirmsRead(samples, isTransactionalKey(this.#region.range.start))) ? agreement : undefined)
+        )
+      if (!this.#hasEqualEnds) {
+        const lackedRows = await this.#compareEnds(samples)
+        if (lackedRows === undefined) return exact && { doubt: text('rowComparison.count.noEvidence') }
+        if (lackedRows.length > 0)
+          return { ...agreement, lackedRows, lackingStoreIds: lackedRows.map(({ storeId }) => storeId) }
+        this.#hasEqualEnds = true
+      }
+      if (exact === undefined && this.#options.afterRead !== undefined) return agreement
+      const { signal } = this.#options
+      if (await this.#client.transactionalReads.refusesOldReads(this.#region.range.start, { signal })) return agreement
+      // Older builds must have equal numbers, but so answers a new one that has just started.
+      return exact && { doubt: text('rowComparison.count.noEvidence') }
+    } catch (thrown) {
+      ignoreCallFailure(thrown)
+      if (this.#trustsNumbers || !isUnknownMethod(thrown))
+        return { doubt: text('rowComparison.failed', { reason: SandboxError.from(thrown).fullText }) }
+      // A store without DumpRegion is far older than the compaction filter.
+      this.#trustsNumbers = true
+      return this.decide(histories)
+    }
+  }
+
+  /** Returns whether these counts, which were taken during writes, give no reason to doubt a read. */
+  async #confirmsRead(samples: readonly Sample[], hasLongValues: boolean): Promise<boolean> {
+    const { afterRead } = this.#options
+    if (afterRead === undefined || samples.some((sample) => samples.some((other) => this.#seemsShorter(sample, other))))
+      return false
+    const greatest = samples
+      .flatMap(({ last }) => last ?? [])
+      .sort(byKey)
+      .at(-1)
+    const leaders = samples.filter(({ isLeader }) => isLeader)
+    if (greatest === undefined || leaders.length === 0) return true
+    // A long value or a lock is found even if a damaged block hides the versions before it.
+    const endsAtVersion = ({ last }: Sample) => !hasLongValues && last !== undefined && last.ts !== MAX_TS
+    if (leaders.every((leader) => endsAtVersion(leader) && byKey(leader.last ?? greatest, greatest) === 0)) return true
+    return (await afterRead.reaches?.(greatest.key)) ?? leaders.every(endsAtVersion)
+  }
+
+  /** Whether a replica has less than another one, beyond what the writes between their counts explain. */
+  #seemsShorter(sample: Sample, other: Sample): boolean {
+    if (other.versions === 0) return false
+    const { first, last } = sample
+    if (first === undefined || last === undefined) return true
+    const recentTs = timestampAt(this.#client.clock.wallTimeMs() - RECENT_WRITE_MS)
+    if (last.ts < recentTs && byKey(last, other.last ?? last) < 0) return true
+    // With transactions, the first key can be that of a lock or a long value. Stores show their first rows instead.
+    const isFirstRow = this.#trustsNumbers || sample.role !== 'store'
+    if (isFirstRow && first.ts < recentTs && byKey(first, other.first ?? first) > 0) return true
+    const entriesApart = Math.max(other.maxIndex - sample.minIndex, sample.maxIndex - other.minIndex)
+    return this.#trustsNumbers && other.versions - sample.versions > entriesApart * MAX_KEYS_PER_ENTRY
+  }
+
+  /** Returns a row for each replica that lacks one at its ends, or undefined if they could not be compared. */
+  async #compareEnds(samples: readonly Sample[]): Promise<Verdict['lackedRows']> {
+    // DumpRegion can crash other nodes than stores.
+    if (samples.some(({ role }) => role !== 'store'))
+      return samples.some((sample) => samples.some((other) => this.#seemsShorter(sample, other))) ? undefined : []
+    const index = maxOf(samples.map(({ maxIndex }) => maxIndex))
+    let withEnd = this.#options.afterRead === undefined
+    let edges = await this.#readEdges(samples, index, withEnd)
+    const hasLongValues = edges.some(({ rows }) => rows.hasLongValues)
+    if (!withEnd && edges.some(({ rows }) => !rows.hasEnd) && !(await this.#confirmsRead(samples, hasLongValues)))
+      edges = await this.#readEdges(samples, index, (withEnd = true))
+    const lackedRowOf = ({ sample: { storeId }, rows }: Edges) =>
+      edges.flatMap((other) => {
+        const key = findLackedRow(rows, other.rows)
+        return key === undefined ? [] : { storeId, otherId: other.sample.storeId, key }
+      })[0]
+    // A row that was being written is there once the replica has applied all that the others had.
+    const suspects = edges.filter((each) => lackedRowOf(each) !== undefined).map(({ sample }) => sample)
+    const again = await this.#readEdges(suspects, maxOf(edges.map(({ maxIndex }) => maxIndex)), withEnd)
+    const lackedRows = again.flatMap((each) => lackedRowOf(each) ?? [])
+    return lackedRows.length === 0 && withEnd && edges.some(({ rows }) => !rows.hasEnd) ? undefined : lackedRows
+  }
+
+  /**
+   * Reads the ends of replicas once they have applied an entry. One that is behind has rows that were deleted long ago.
+   * @throws SandboxError RPC_FAILED if one stays behind, or gets another range; the errors of NodeInspection
+   */
+  #readEdges(samples: readonly Sample[], index: number, withEnd: boolean): Promise<Edges[]> {
+    const { clock } = this.#client
+    const { signal } = this.#options
+    const { id } = this.#region
+    const deadlineMs = Math.max(this.#deadlineMs, clock.monotonicMs() + CATCH_UP_MS)
+    const read = async (sample: Sample): Promise<Edges> => {
+      const { node, storeId } = sample
+      const failure = (reason: 'behind' | 'changed') =>
+        new SandboxError('RPC_FAILED', text(`rowComparison.count.${reason}`, { store: text.node(storeId) }))
+      while ((await readLogPosition(node, id, signal)).minIndex < index) {
+        if (clock.monotonicMs() >= deadlineMs) throw failure('behind')
+        await clock.sleep(ROUND_PAUSE_MS, signal)
+      }
+      const rows = await readEdgeRows(node, this.#region, sample, { withEnd, signal })
+      const version = (await node.regionInfo([id], { signal }))[0]?.definition?.epoch?.version
+      if (samples.some((each) => each.version !== version)) throw failure('changed')
+      return { sample, rows, maxIndex: (await readLogPosition(node, id, signal)).maxIndex }
+    }
+    return Promise.all(samples.map(read))
   }
 }
+
+/** The ends of a replica, which include no entry after `maxIndex`. */
+interface Edges {
+  readonly sample: Sample
+  readonly rows: EdgeRows
+  readonly maxIndex: number
+}
+
+const byKey = (left: StoredKey, right: StoredKey): number => compareBytes(left.key, right.key)
 
 const bySize = (left: ReplicaCount, right: ReplicaCount): number =>
   left.versions - right.versions || left.bytes - right.bytes

@@ -76,7 +76,8 @@ export async function* scanPages(
 export const scanPairs = (...args: Parameters<typeof scanPages>): AsyncGenerator<ExpiringPair, void, undefined> =>
   itemsOf(scanPages(...args))
 
-async function* scanAllNamespaces(
+/** Yields pages of a range's raw and transactional pairs. It hides no passwords, so use it only for keys. @throws the errors of a scan */
+export async function* scanAllNamespaces(
   client: ClusterClient,
   range: KeyRange,
   options: PairScanOptions,

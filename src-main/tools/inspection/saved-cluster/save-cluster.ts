@@ -4,7 +4,7 @@ import { compareBytes, keyAfter, type KeyValue } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { ClusterSnapshot } from '#database/client/cluster-snapshot'
+import { ClusterSnapshot, type SnapshotState } from '#database/client/cluster-snapshot'
 import { needsCoordinatorsError } from '#database/client/common/coordinator-outage'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { readRaftStatuses } from '#database/client/regions/read-raft-statuses'
@@ -167,6 +167,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
   const unreadRanges = catalogueRanges === undefined ? [SCHEMA_VERSIONS_RANGE, DEFINITIONS_RANGE].map(unreadRange) : []
   const unreadRegionIds: number[] = []
   const wholeSamples: Sample[] = []
+  let gaps: SnapshotState['gaps']
   if (keysPerRegion > 0) {
     const { names } = await new ClusterReader({ kind: 'local', client: sourceClient }, clock).maps()
     const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && maySample(entry, names))
@@ -191,9 +192,10 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
       }
     })
     await snapshot.verify({ signal })
+    gaps = snapshot.state.gaps
   }
   const wholeRanges = wholeSamples.map(({ saved }) => ({ start: saved.startKey, end: saved.endKey }))
-  const check = await checkRead(sourceClient, undefined, wholeRanges, options)
+  const check = await checkRead(sourceClient, undefined, wholeRanges, { ...options, gaps })
   // Without the comparison, the file must not claim that no rows follow those that were read.
   for (const { saved, afterLastKey } of check?.outcome === 'incomplete' ? wholeSamples : []) {
     unreadRanges.push(unreadRange({ start: afterLastKey, end: saved.endKey }))

@@ -50,13 +50,15 @@ const isCounted = computed(() => !session.capabilities.ownNodes)
 const isAvailable = computed(() => (isCounted.value ? !session.capabilities.recorded : session.capabilities.write))
 
 function sentencesOf(result: RegionRowComparison) {
-  const { outcome, comparedStoreIds, logIndex = 0, versionCount, notCompared, onlyNumbers } = result
+  const { outcome, comparedStoreIds, logIndex = 0, versionCount, notCompared, onlyNumbers, onlyEnds } = result
   if (outcome === 'different' || comparedStoreIds.length < 2) return notCompared
   const stores = formatList(
     comparedStoreIds.map((storeId) => overview.names.short(storeId)),
     locale.value,
   )
   const values = { stores, index: logIndex, count: versionCount }
+  if (onlyEnds === true)
+    return [...notCompared, text('rowComparison.count.sameEnds', { stores }), text('rowComparison.count.onlyEnds')]
   if (onlyNumbers !== true) return [...notCompared, text('rowComparison.equal', values)]
   return [...notCompared, text('rowComparison.count.equal', values), text('rowComparison.count.onlyNumbers')]
 }

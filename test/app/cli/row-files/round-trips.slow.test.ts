@@ -255,6 +255,6 @@ describe('a row that expires', () => {
     const spy = vi.spyOn(InspectionClient.prototype, 'isSandbox').mockResolvedValue(false)
     onTestFinished(() => spy.mockRestore())
     expect((await run('table export t')).stderr).toContain("DingoDB's scans do not return")
-    expect((await run('table export bank --no-compare')).stderr).toMatch(/^DingoDB is collecting garbage.*$/)
+    expect((await run('table export bank --no-compare')).stderr).toMatch(/^This DingoDB can collect the old version.*$/)
   })
 })

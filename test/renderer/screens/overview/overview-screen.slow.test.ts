@@ -514,7 +514,7 @@ describe('screen Overview', () => {
     ])
     const leaderless = page.get('aside li:nth-child(2)').text()
     expect(leaderless).toContain('2 of the 3 replicas of region 81 can vote, which is enough to elect a leader.')
-    expect(leaderless).toContain('Raft addresses: 127.0.0.1:20101 and ')
+    expect(leaderless).toContain('so wait, and check again')
     const panel = mount(
       defineComponent(() => {
         const { problems } = useProblems()
