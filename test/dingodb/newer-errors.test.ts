@@ -46,6 +46,7 @@ describe('an error number that the program does not know', () => {
   it.each([
     ['stores', 'TxnScan', 'scan --table 1006.ORDERS'],
     ['stores', 'TxnScan', 'table export 1006.ORDERS'],
+    ['stores', 'TxnScanLock', 'lock list'],
     ['stores', 'GetRegionInfo', 'region show 1055'],
     ['stores', 'GetNodeInfo', 'region transfer 1055 20002'],
     ['coordinators', 'GetStoreMap', 'status'],
@@ -156,7 +157,7 @@ describe("DingoDB's guard of failure domains", () => {
 })
 
 it('says why a region whose leader misses a follower is not split', async () => {
-  const { cluster, region, run } = await clusterToChange()
+  const { cluster, region, run } = await clusterToChange('end', { release: 'main-2026-09' })
   cluster.store(20_003).reachesPeers = false
   const outcome = await run('region split --middle 1055 --force')
   expect(oneLine(outcome)).toContain('needs a store that is offline')

@@ -80,7 +80,7 @@ describe('commands with the address of a store', () => {
       `${stdout.split('\n', 2).join('\n')}\n`,
     )
     expect(await run('lock list')).toMatchObject({ status: 0 })
-    expect(cluster.effects).toEqual({ maxAccessTs: cluster.garbageCollection.safePointOf() + 1n, openStreams: 0 })
+    expect(cluster.effects).toEqual({ maxAccessTs: cluster.garbageCollection.lowestStartTs, openStreams: 0 })
     expect(cluster.stores.flatMap(({ calls }) => calls).join()).not.toMatch(/Resolve|CheckTxnStatus|Rollback/)
   })
 

@@ -55,7 +55,7 @@ describe('reads of transactional data', () => {
     const keys = rows.map(({ key }) => key)
     const found = await run(reads.get([...keys, bytesOf('74000000000000046e8000ffff00000001')]))
     expect(keysOf(found).sort()).toEqual(keysOf(rows))
-    expect(cluster.effects).toEqual({ maxAccessTs: cluster.garbageCollection.safePointOf() + 1n, openStreams: 0 })
+    expect(cluster.effects).toEqual({ maxAccessTs: cluster.garbageCollection.lowestStartTs, openStreams: 0 })
   })
 
   it('return pages and stop at a limit', async () => {

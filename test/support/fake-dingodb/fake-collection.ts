@@ -44,6 +44,11 @@ export class FakeCollection {
     return this.safePoint ?? timestampAt(nowMs - (nowMs % SAFE_POINT_STEP_MS) - SAFE_POINT_AGE_MS)
   }
 
+  /** The lowest `start_ts` that the stores accept for the default tenant. */
+  get lowestStartTs(): bigint {
+    return this.#cluster.stores.some(({ release }) => isBefore(release, 'main-2026-09')) ? 1n : this.safePointOf() + 1n
+  }
+
   /** Refuses a read or prewrite at or below the safe point of the region's tenant, even while stopped (CheckSafePointForRead). */
   check(store: FakeStore, { id, tenantId = 0 }: FakeRegion, startTs: bigint, operation: string): void {
     const safePoint = this.safePointOf(tenantId)

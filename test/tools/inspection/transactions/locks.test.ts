@@ -53,7 +53,7 @@ describe('locks', () => {
     ])
     expect(await readSelectedLocks(reader, everything)).toMatchObject({ holders, hasMore, failures })
     // The safe start_ts.
-    expect(cluster.effects).toEqual({ maxAccessTs: cluster.garbageCollection.safePointOf() + 1n, openStreams: 0 })
+    expect(cluster.effects).toEqual({ maxAccessTs: cluster.garbageCollection.lowestStartTs, openStreams: 0 })
   })
 
   it('are limited, and read from the regions that answer', async () => {
