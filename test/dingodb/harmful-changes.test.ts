@@ -146,6 +146,13 @@ describe('a region of a table that the program cannot list', () => {
   })
 })
 
+it("takes no healthy replica from the SQL layer's catalogue without --force", async () => {
+  const { cluster, run } = await open()
+  const [, from] = cluster.region(1_001).storeIds
+  expect((await run(`region move 1001 --from ${from}`)).stderr).toContain('--force')
+  expect(cluster.region(1_001).storeIds).toHaveLength(3)
+})
+
 it('keeps the library from harming DingoDB, as it does the commands', async () => {
   const { cluster, clock, run, endedNodes } = await open()
   await run('table create pairs')

@@ -5,6 +5,7 @@ import { noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { DEFAULT_REPLICAS } from '#database/client/regions/region-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import { isSameRange, rangeContains } from '#database/model/key-range'
 import { isSqlCatalogueKey } from '#database/model/keys/store-key'
@@ -226,7 +227,7 @@ export async function planMove(
   }
   // The SQL layer does not depend on the places of its catalogue, and `force` would also excuse rows that were not checked.
   const isRepair = async () =>
-    isSqlCatalogueKey(entry.range.start) ||
+    (isSqlCatalogueKey(entry.range.start) && (to !== undefined || present.length > DEFAULT_REPLICAS)) ||
     (from === undefined ? hasEvenVoters(entry) : await hasBrokenReplica(client, entry, from, signal))
   await requireKnownOwner(cluster, [regionId], { ...options, isRepair })
   const storeIds = [...present.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
