@@ -7,11 +7,13 @@ import { bytesToHex } from '#base/bytes/hex'
 import { SeededRandom } from '#base/env'
 import { encodeRange } from '#database/engine/mvcc/version-codec'
 import { transactionFamilies } from '#database/engine/transactions/transaction-records'
+import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { libraryClientOf } from '#test/app/library/library-client-of'
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import type { ExportPosition } from '#tools/row-files/export-rows'
 import type { FakeStore } from '../support/fake-dingodb/fake-store'
+import { putCommitted } from '../support/fake-dingodb/recorded-data'
 import type { Release } from '../support/fake-dingodb/releases'
 import { allOf, clusterToChange } from './cluster-to-change'
 
@@ -47,6 +49,12 @@ async function setUp({ release = NEW, namespace = 'x', rows = 700, imports = 1, 
     followers,
     table,
     storedKey,
+    /** Returns the versions of the region as `lostKeys` names them. */
+    async storedKeys() {
+      const columnFamily = transactionFamilies.write
+      const entries = await allOf(cluster.data.iterate({ columnFamily, range: encodeRange(region.range) }))
+      return entries.map(({ key }) => columnFamily + bytesToHex(key))
+    },
     /** Writes 17 times a second until the returned function is called. Calls take time, so that writes fall between them. */
     keepWriting(write: (count: number) => Promise<unknown>) {
       for (const store of cluster.stores) store.delayMs = 20 + 15 * (store.id % 4)
@@ -91,6 +99,10 @@ describe('a healthy table of DingoDB', () => {
     const workloads = {
       appends: (count: number) => table.put(`z${String(count).padStart(5, '0')}`, value),
       inserts: (count: number) => table.put(`a${(count * 7_919) % 1_000}`, value),
+      // The last key of such a region is a deletion.
+      ...(valueBytes === 1 && {
+        passing: (count: number) => table.put(`zz${count + 100}`, value).then(() => table.delete(`zz${count + 100}`)),
+      }),
       updates: (count: number) => table.put(keyOf((count * 97) % 700), value),
     }
     for (const [name, write] of Object.entries(workloads)) {
@@ -223,7 +235,111 @@ describe.each([
   })
 })
 
+describe('a leader that has changed since it ended a read at a damaged block', () => {
+  it.each([
+    ['r', 1, 'scan row01000 row01400 --table T --keys'],
+    ['x', 300, EXPORT],
+  ])('still fails that read (%s)', async (namespace, valueBytes, command) => {
+    const { cluster, followers, leader, read, region, storedKey } = await setUp({
+      namespace,
+      rows: 1_500,
+      imports: 2,
+      valueBytes,
+    })
+    await cluster.garbageCollection.compact(followers[0])
+    Object.assign(leader, { damagedKey: storedKey(1_100), damagedUntil: storedKey(1_200) })
+    // The check begins by asking the coordinators for the region.
+    const coordinator = cluster.leaderOf('meta')!
+    const hasScanned = () => leader.calls.some((call) => /KvScanRelease|TxnScan$/.test(call))
+    for (const node of cluster.nodes) node.calls.length = 0
+    const { push } = coordinator.calls
+    coordinator.calls.push = function (...calls) {
+      if (hasScanned() && leader.calls.length > 2 && calls[0]?.endsWith('QueryRegion'))
+        region.leaderStoreId = followers[0].id
+      return push.apply(this, calls)
+    }
+    const { status, found, stderr } = await read(command)
+    expect([status, found % 1_000, region.leaderStoreId], stderr).toEqual([1, 100, followers[0].id])
+  })
+})
+
+describe('a replica that was copied without its rows, and has only later writes', () => {
+  const histories = {
+    'hot rows at both ends': [keyOf(0), keyOf(1_499)].map((key) => [key, 'v', 1_100] as const),
+    'deletions at the start': [
+      ...Array.from({ length: 520 }, (_, row) => [keyOf(row), undefined, 1] as const),
+      ['z', 'v', 1] as const,
+    ],
+  }
+
+  it.each(Object.entries(histories))('is found among %s, which alone are no reason for a doubt', async (_, history) => {
+    const { cluster, followers, leader, read, region, run, storedKeys } = await setUp({ rows: 1_500, imports: 2 })
+    await cluster.garbageCollection.compact(followers[0])
+    const inherited = await storedKeys()
+    const batch = new RawWriteBatch()
+    let ts = cluster.timestamp() - 100_000n
+    for (const [key, value, count] of history) {
+      for (let written = 0; written < count; written++)
+        putCommitted(
+          batch,
+          concatBytes(region.range.start, Buffer.from(key)),
+          value === undefined ? value : Buffer.from(value),
+          (ts += 2n),
+        )
+    }
+    await cluster.data.write(batch)
+    expect(await read(EXPORT)).toMatchObject({ status: 0, stderr: '' })
+    expect((await run('region compare --rows 70002')).status).toBe(0)
+    for (const store of [leader, followers[1]]) {
+      for (const key of inherited) store.lostKeys.add(key)
+      expect((await read(EXPORT)).stderr).toContain(`Store ${store.id} lacks rows`)
+      expect((await run('region compare --rows 70002')).stdout).toContain(`Store ${store.id} lacks rows`)
+      store.lostKeys.clear()
+    }
+  })
+
+  it('is found in a raw table whose first and last rows are being written', async () => {
+    const { clock, keepWriting, leader, read, storedKey, table } = await setUp({ namespace: 'r' })
+    for (let row = 0; row < 700; row++) leader.lostKeys.add(bytesToHex(storedKey(row)))
+    const stop = keepWriting((count) => table.put(count % 2 === 0 ? 'a' : 'z', 'v'))
+    await clock.advance(500)
+    expect((await read(EXPORT)).stderr).toContain(`Store ${leader.id} lacks rows`)
+    await stop()
+  })
+})
+
 describe('a replica of a transactional table', () => {
+  it('is not asked for all its large values at once', async () => {
+    const { cluster, followers, read, storedKey } = await setUp({ rows: 3_000, imports: 2 })
+    const batch = new RawWriteBatch()
+    for (let row = 0; row < 40; row++)
+      putCommitted(batch, storedKey(row * 70), new Uint8Array(200_000), cluster.timestamp() - 9n)
+    await cluster.data.write(batch)
+    await cluster.garbageCollection.compact(followers[0])
+    expect((await read('scan --table T --count')).status).toBe(0)
+    expect(followers[0].mostDumpedBytes).toBeLessThan(2_000_000)
+  })
+
+  it('is not called lacking because all rows are removed during the comparison', async () => {
+    const { cluster, followers, leader, run, storedKeys } = await setUp({ rows: 300, imports: 2 })
+    await cluster.garbageCollection.compact(followers[0])
+    const all = await storedKeys()
+    for (const store of [leader, ...followers]) store.delayMs = store === leader ? 10 : 50
+    for (let removeAtMs = 100; removeAtMs < 1_000; removeAtMs += 100) {
+      const kept = [leader, ...followers].map(({ lostKeys }) => [lostKeys, [...lostKeys]] as const)
+      const timer = cluster.clock.setTimer(removeAtMs, () => {
+        for (const [lostKeys] of kept) for (const key of all) lostKeys.add(key)
+        cluster.region(70_002).writeCount! += 1
+      })
+      expect((await run('region compare --rows 70002')).stdout).not.toContain('lacks')
+      timer.cancel()
+      for (const [lostKeys, before] of kept) {
+        lostKeys.clear()
+        for (const key of before) lostKeys.add(key)
+      }
+    }
+  })
+
   it.each([NEW, '4.0.0'])('is called lacking only with a row that it lacks (%s)', async (release) => {
     const { cluster, followers, region, run, storedKey } = await setUp({
       release,

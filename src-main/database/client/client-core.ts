@@ -132,6 +132,11 @@ export class ClientCore {
     )
   }
 
+  /** Returns the `host:port` of the store that has last answered for a key, if its route is cached. */
+  lastLeaderOf(key: Uint8Array): string | undefined {
+    return this.#router.cache.find(key)?.leader
+  }
+
   /** Returns the route to the region that contains the key. It waits while a split or merge moves the key. */
   async routeOf(key: Uint8Array, deadline: Deadline): Promise<RegionRoute> {
     return this.#waitForRoute(key, deadline, () => this.#router.routeOf(key, deadline))

@@ -213,6 +213,11 @@ export class ClusterClient {
     return client
   }
 
+  /** Returns the `host:port` of the store that has last answered for a key, if its route is cached. */
+  lastLeaderOf(key: Uint8Array): string | undefined {
+    return this.#core.lastLeaderOf(key)
+  }
+
   /** Starts the time limit of work that consists of several operations. @throws SandboxError CLIENT_CLOSED */
   deadline(timeoutMs: number): Deadline {
     return this.#core.deadline({ timeoutMs })

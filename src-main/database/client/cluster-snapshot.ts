@@ -38,6 +38,8 @@ export interface SnapshotState extends TransactionalState {
 export interface ScanGap extends KeyRange {
   /** The keys of the last row but one, and of one about 100 rows earlier. They show how far apart the keys are. */
   readonly earlierKeys?: readonly Uint8Array[] | undefined
+  /** The `host:port` of that store, if it is known. */
+  readonly leader?: string | undefined
 }
 
 /** The keys that a snapshot will read. */
@@ -208,7 +210,9 @@ export class ClusterSnapshot {
       const start = last === undefined ? part.start : keyAfter(last.key)
       const earlier = [lastRows.at(-2), lastRows.length > 2 ? lastRows[0] : undefined]
       const earlierKeys = earlier.flatMap((row) => (row === undefined ? [] : copyBytes(row.key)))
-      if (compareBytes(start, end) < 0) this.#gaps.set(bytesToHex(start), { start, end: copyBytes(end), earlierKeys })
+      if (compareBytes(start, end) >= 0) return
+      const leader = this.#core.lastLeaderOf(start)
+      this.#gaps.set(bytesToHex(start), { start, end: copyBytes(end), earlierKeys, leader })
     }
     for await (const page of read(noteGapUntil)) {
       lastRows = [...lastRows, ...page.slice(-ROWS_BEFORE_GAP)].slice(-ROWS_BEFORE_GAP)

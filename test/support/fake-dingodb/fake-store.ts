@@ -61,6 +61,8 @@ export class FakeStore extends FakeNode {
   readonly lostKeys = new Set<string>()
   /** The number of times that it has read a whole replica, to count it or to dump its end, by region id. */
   readonly passes = new Map<number, number>()
+  /** The most bytes of long values in one answer to DumpRegion. */
+  mostDumpedBytes = 0
   readonly #cluster: FakeDingoDB
   #replicasBeforeWipe: FakeRegion[] = []
   /** The number of requested snapshots, by region id. */
@@ -277,7 +279,10 @@ export class FakeStore extends FakeNode {
         const region = this.replicaOf(Number(regionId))
         if (region === undefined) throw dingoError(Errno.EREGION_NOT_FOUND, 'Not found region')
         if (offset > 0n) this.#notePass(region)
-        return { data: await dumpReplica(this.dataOf({ regionId }), region, Number(offset), Number(limit)) }
+        const data = await dumpReplica(this.dataOf({ regionId }), region, Number(offset), Number(limit))
+        const bytes = data.txn?.datas.reduce((sum, { value }) => sum + value.length, 0) ?? 0
+        this.mostDumpedBytes = Math.max(this.mostDumpedBytes, bytes)
+        return { data }
       },
       debug: async ({ type, regionIds }) => {
         const regions =

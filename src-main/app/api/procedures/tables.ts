@@ -103,7 +103,12 @@ const exportPosition = z.strictObject({
   oracle: z.strictObject({ term: timestamp, bound: timestamp }).optional(),
   points: z.array(readPoint).max(MAX_REGIONS).readonly().optional(),
   gaps: z
-    .array(range.extend({ earlierKeys: z.array(keyBytes).max(2).readonly().optional() }))
+    .array(
+      range.extend({
+        earlierKeys: z.array(keyBytes).max(2).readonly().optional(),
+        leader: z.string().max(300).optional(),
+      }),
+    )
     .max(MAX_GAPS)
     .readonly()
     .optional(),

@@ -52,14 +52,14 @@ export const en = {
       '{stores} each had {count} stored version at log entry {index}. | {stores} each had {count} stored versions at log entry {index}.',
     differ: 'The replicas of region {region} have different rows.',
     lacks: '{Store store} lacks rows: the count found {size} there, and {otherSize} on {store other}.',
-    lacksRow: '{Store store} lacks rows: it does not have the row {key} as {store other} has it.',
+    lacksRow: '{Store store} lacks rows: it does not have the row {key}, which {store other} has.',
     sameEnds: '{stores} had the same first and last rows.',
     onlyEnds:
       'Where the numbers of old versions differ, only the first and the last rows were compared. Each replica of this DingoDB drops old versions by itself.',
     noEvidence:
       'The numbers of versions differ, but no replica was found to lack a row. Replicas of a transactional table may drop old versions by themselves.',
     behind: '{Store store} is still catching up.',
-    changed: 'The region has been split or merged on {store store} meanwhile.',
+    changed: 'The region has changed its range or its leader on {store store} meanwhile.',
     size: '{count} stored version ({bytes} bytes) | {count} stored versions ({bytes} bytes)',
     notChecked: 'Not checked. {reason}',
     unsettled: 'The numbers did not settle, because writes keep arriving or a replica is catching up.',

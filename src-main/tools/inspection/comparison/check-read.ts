@@ -22,8 +22,14 @@ import { ignoreCallFailure } from '../coverage'
 import { readStores, runningStoreIds } from '../nodes/read-stores'
 import { splitByRegion, type RegionPart } from '../regions/split-by-region'
 import type { Catalogue } from '../tables/catalogue'
-import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from './count-replicas'
-import { takeSample } from './replica-sample'
+import {
+  countReplicas,
+  describeLacking,
+  describeUncounted,
+  type CountOptions,
+  type ReplicaCounts,
+} from './count-replicas'
+import { takeSample, type Sample } from './replica-sample'
 import { ScanEnd } from './scan-end'
 
 /** The result of {@link checkRead} if no replicas differ. */
@@ -107,7 +113,7 @@ export interface ListCheckOptions extends Pick<ReadCheckOptions, 'skipsCompariso
  * Checks the places at which a list of rows has found no further row. It compares all replicas of a region that it has read
  * whole, if that has returned fewer rows than its store has reported, or if DingoDB reports no number, as with transactions.
  *
- * @returns `incomplete` only if rows are short of the report, and the replicas could not explain it
+ * @returns `incomplete` only if rows are short of the report, or a new leader has more, and the replicas could not explain it
  * @throws as {@link checkRead}
  */
 export async function checkListedRows(
@@ -132,10 +138,10 @@ export async function checkListedRows(
     const isGlance = isPage && sizeBytes <= MEBIBYTE
     const countsAll = isShort || (read !== undefined && !isGlance && (reported === 0 || type !== 'STORE_REGION'))
     const finding = await checker.check(mapped, countsAll)
-    const { counts, hiddenRow, end } = finding
+    const { counts, hiddenRow, hasOtherRows } = finding
     const lacking = counts?.counts.filter(({ storeId }) => counts.lackingStoreIds.includes(storeId)) ?? []
     // A follower matters only if rows are missing, which suggests that it led during the read.
-    if (hiddenRow !== undefined || lacking.some(({ isLeader }) => isLeader || isShort || end?.hasRows === true))
+    if (hiddenRow !== undefined || lacking.some(({ isLeader }) => isLeader || isShort || hasOtherRows))
       failures.push(finding)
     const isSingle = mapped.entry.peers.length === 1
     const reason = isSingle
@@ -147,8 +153,10 @@ export async function checkListedRows(
     if (isShort) {
       doubtfulRegionIds.push(region)
       notes.unshift(text('rowComparison.read.short', { region, count: rows, reported, reason }))
-    } else if (!isSingle) notes.push(text('rowComparison.read.unchecked', { count: 1, region, reason }))
-    else if (countsAll) singleCount += 1
+    } else if (!isSingle) {
+      if (hasOtherRows) doubtfulRegionIds.push(region)
+      notes.push(text('rowComparison.read.unchecked', { count: 1, region, reason }))
+    } else if (countsAll) singleCount += 1
   }
   const checkRegionRead = async ({ id, range, start, rows, hasEnded }: RegionRead, position: number) => {
     const before = (position === 0 || earlier?.rows === undefined ? earlier : undefined) ?? { start, rows: 0 }
@@ -184,8 +192,9 @@ interface RegionFinding {
   readonly region: number
   /** Undefined if the replicas were not compared. */
   readonly counts?: ReplicaCounts | undefined
-  readonly end?: ScanEnd | undefined
-  /** A row after `end` that its scan does not get to. */
+  /** As {@link ScanEnd.hasOtherRows}. */
+  readonly hasOtherRows: boolean
+  /** A row that the scan does not get to. */
   readonly hiddenRow?: Uint8Array | undefined
 }
 
@@ -216,36 +225,46 @@ class RegionChecker {
     const client = this.#client
     const signal = this.#signal
     const region = entry.id
-    const end = await ScanEnd.find(client, entry.range, this.gapsIn(entry.range), signal)
-    if (!countsAll && (end === undefined || (await this.#followerConfirms(entry, status.lastLeaderId, end))))
-      return { region }
+    const end = new ScanEnd(client, entry.range, signal)
+    await end.pass(this.gapsIn(entry.range))
     // Scans of vectors have no gaps.
     const hasGaps = entry.type === 'STORE_REGION' || isTransactionalKey(entry.range.start)
-    const reaches = hasGaps ? async (key: Uint8Array) => (await end?.reaches(key)) ?? true : undefined
-    const options = { signal, timeoutMs: 0, afterRead: { reaches } }
-    const counts = entry.peers.length === 1 ? undefined : await countReplicas(client, entry, options)
+    const afterRead = hasGaps
+      ? { key: end.key ?? entry.range.start, reaches: (key: Uint8Array) => end.reaches(key) }
+      : {}
+    const count = (options: CountOptions) =>
+      entry.peers.length === 1 ? undefined : countReplicas(client, entry, { ...options, signal, timeoutMs: 0 })
+    const isOpen = end.key !== undefined
+    const witness = !countsAll && isOpen ? await this.#countFollower(entry, status.lastLeaderId) : undefined
+    const isConfirmed = !countsAll && (!isOpen || (witness !== undefined && (await endsAsWitness(end, witness, entry))))
+    let counts = isConfirmed || end.hasOtherRows ? undefined : await count({ afterRead, witness })
+    const { hasOtherRows } = end
+    // The leader has changed since the read, so it is no witness.
+    if (hasOtherRows) counts = await count({})
     const isDecided =
-      counts !== undefined && (counts.lackingStoreIds.length > 0 || describeUncounted(counts).length === 0)
-    return { region, counts, end, hiddenRow: isDecided ? undefined : await end?.findHiddenRow() }
+      counts === undefined ? isConfirmed : counts.lackingStoreIds.length > 0 || describeUncounted(counts).length === 0
+    return { region, counts, hasOtherRows, hiddenRow: isDecided ? undefined : await end.findHiddenRow() }
   }
 
-  /** Returns whether the scan gets to the last key of the first follower that answers. */
-  async #followerConfirms(region: Region, leaderId: number | undefined, end: ScanEnd): Promise<boolean> {
+  /** Returns the count of the first follower that answers. */
+  async #countFollower(region: Region, leaderId: number | undefined): Promise<Sample | undefined> {
+    if (region.peers.length === 1) return undefined
     const client = this.#client
     const signal = this.#signal
     const followerIds = storeIdsOf(region).filter((id) => id !== leaderId)
-    if (region.peers.length === 1) return false
     const stores = await (this.#stores ??= readStores(client, client.clock.wallTimeMs(), { signal }))
     const runningIds = runningStoreIds(stores)
     for (const store of stores.filter(({ id }) => followerIds.includes(id) && runningIds.has(id))) {
       const sample = await takeSample(client, store, region, signal).catch(ignoreCallFailure)
-      if (sample === undefined || sample.isLeader) continue
-      // A follower without rows is no witness for a leader that has some.
-      return sample.last === undefined ? compareBytes(end.key, region.range.start) <= 0 : end.reaches(sample.last.key)
+      if (sample !== undefined && !sample.isLeader) return sample
     }
-    return false
+    return undefined
   }
 }
+
+/** Returns whether the scan gets to a follower's last key. One without rows is no witness for a leader that may have some. */
+const endsAsWitness = async (end: ScanEnd, { last }: Sample, { range }: Region): Promise<boolean> =>
+  last === undefined ? compareBytes(end.key ?? range.start, range.start) <= 0 : end.reaches(last.key)
 
 function withCaveats(snapshot: ClusterSnapshot | undefined, check: ReadCheck | undefined): ReadCheck | undefined {
   const caveats = snapshot?.caveats ?? []

@@ -1,10 +1,9 @@
 // DingoDB cannot compare the rows of replicas, but a store can count the stored versions of its replica and their bytes. Without
 // transactions, only log entries change these numbers, since that garbage collection goes through the log, too. So replicas that
 // have applied the same entry must have the same numbers, and we repeat until all were counted at one entry. With transactions,
-// equal numbers still mean equal rows, but different ones mean nothing, and the rows at both ends decide (edge-rows.ts).
+// equal numbers still mean equal rows, but different ones mean nothing, and samples of the rows decide (sample-rows.ts).
 
 import { compareBytes } from '#base/bytes/bytes'
-import { maxOf } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import { MAX_TS } from '#database/engine/transactions/transaction-records'
@@ -18,8 +17,8 @@ import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ignoreCallFailure } from '../coverage'
 import { readStores, runningStoreIds } from '../nodes/read-stores'
-import { findLackedRow, readEdgeRows, type EdgeRows } from './edge-rows'
-import { readLogPosition, takeSample, type ReplicaCount, type Sample, type StoredKey } from './replica-sample'
+import { takeSample, type Replica, type ReplicaCount, type Sample, type StoredKey } from './replica-sample'
+import { RowSampler, type LackedRow } from './sample-rows'
 
 /** The result of {@link countReplicas}. The running replicas agree if `lackingStoreIds` and `notChecked` are empty. */
 export interface ReplicaCounts {
@@ -30,7 +29,7 @@ export interface ReplicaCounts {
   /** The stores whose replica has less than another one. */
   readonly lackingStoreIds: readonly number[]
   /** For each of them, a row that it lacks. It is undefined if the numbers are the evidence. */
-  readonly lackedRows?: ReadonlyArray<{ readonly storeId: number; readonly otherId: number; readonly key: Uint8Array }>
+  readonly lackedRows?: readonly LackedRow[]
   /** One sentence for each reason why running replicas were not compared. */
   readonly notChecked: readonly Text[]
   /** The running stores that have no replica of the region, as after a lost disk. `notChecked` names them, too. */
@@ -45,12 +44,17 @@ export interface CountOptions extends OperationOptions {
    * Set after a read, which one count of each replica should confirm even during writes. The replicas then agree unless one
    * begins late, ends early, or is smaller than the writes explain.
    */
-  readonly afterRead?:
-    | {
-        /** Returns whether the leader's scan gets to a row at or after the key. */
-        readonly reaches?: ((key: Uint8Array) => Promise<boolean>) | undefined
-      }
-    | undefined
+  readonly afterRead?: ReadEnd | undefined
+  /** The count of a follower that the caller has just taken, which serves for the first round. */
+  readonly witness?: Sample | undefined
+}
+
+/** Where a read of a region has ended. Both fields are undefined if that is not known. */
+export interface ReadEnd {
+  /** The key after its last row. */
+  readonly key?: Uint8Array | undefined
+  /** Returns whether the leader's scan from there gets to a row at or after the key. */
+  readonly reaches?: ((key: Uint8Array) => Promise<boolean>) | undefined
 }
 
 type Verdict = Pick<ReplicaCounts, 'counts' | 'logIndex' | 'lackingStoreIds' | 'lackedRows'>
@@ -59,10 +63,10 @@ type Verdict = Pick<ReplicaCounts, 'counts' | 'logIndex' | 'lackingStoreIds' | '
 const MIN_ROUNDS = 3
 const ROUND_PAUSE_MS = 250
 const SETTLE_TIMEOUT_MS = 10_000
-/** The time that a healthy follower gets to apply what another replica has, at least. */
-const CATCH_UP_MS = 2_000
 /** The most keys that one request writes (max_batch_count and max_prewrite_count in store_service.cc). */
 const MAX_KEYS_PER_ENTRY = 4_096
+/** What most requests write, at most. A greater difference is worth further rounds. */
+const USUAL_KEYS_PER_ENTRY = 16
 /** While rows are appended, replicas that are counted together end at different keys, which are all younger than this. */
 const RECENT_WRITE_MS = 60_000
 
@@ -75,7 +79,7 @@ const RECENT_WRITE_MS = 60_000
 export async function countReplicas(
   client: ClusterClient,
   region: Region,
-  { signal, timeoutMs = SETTLE_TIMEOUT_MS, afterRead }: CountOptions = {},
+  { signal, timeoutMs = SETTLE_TIMEOUT_MS, afterRead, witness }: CountOptions = {},
 ): Promise<ReplicaCounts> {
   const { clock } = client
   const stores = await readStores(client, clock.wallTimeMs(), { signal })
@@ -86,10 +90,13 @@ export async function countReplicas(
   const notChecked: Text[] = []
   const missingStoreIds: number[] = []
   // After a restart, a replica has more entries than its status says, until a leader has reached it.
-  let hasLeader = false
+  let leader: Replica | undefined
   const addSample = async ([store, samples]: [Store, Sample[]]) => {
     try {
-      const sample = await takeSample(client, store, region, signal, () => (hasLeader = true))
+      const isCounted = samples.length === 0 && witness?.storeId === store.id
+      const sample = isCounted
+        ? witness
+        : await takeSample(client, store, region, signal, (replica) => (leader = replica))
       if (sample !== undefined) samples.push(sample)
     } catch (thrown) {
       ignoreCallFailure(thrown)
@@ -106,7 +113,8 @@ export async function countReplicas(
     await Promise.all(Array.from(samplesByStore, addSample))
     const histories = [...samplesByStore.values()]
     if (histories.length === 0 && notChecked.length > 0) break
-    const verdict = hasLeader ? await judge.decide(histories) : undefined
+    const hasLeader = leader !== undefined
+    const verdict = leader && (await judge.decide(histories, leader))
     if (verdict !== undefined && 'counts' in verdict) return { ...verdict, notChecked, missingStoreIds, downStoreIds }
     if (verdict !== undefined || (round >= MIN_ROUNDS && (!hasLeader || clock.monotonicMs() >= deadlineMs))) {
       notChecked.push(
@@ -155,7 +163,7 @@ class Judge {
   readonly #deadlineMs: number
   /** Whether different numbers show that rows are lacking. */
   #trustsNumbers: boolean
-  #hasEqualEnds = false
+  #hasEqualRows = false
 
   constructor(client: ClusterClient, region: Region, options: CountOptions, deadlineMs: number) {
     this.#client = client
@@ -166,24 +174,27 @@ class Judge {
   }
 
   /** Returns the verdict, a reason why there can be none, or undefined if another round may bring one. */
-  async decide(histories: Histories): Promise<Verdict | { readonly doubt: Text } | undefined> {
+  async decide(histories: Histories, leader: Replica): Promise<Verdict | { readonly doubt: Text } | undefined> {
     const exact = compareAtSameEntry(histories)
     if (exact !== undefined && (this.#trustsNumbers || exact.lackingStoreIds.length === 0)) return exact
     const samples = histories.flatMap((each) => each.slice(-1))
     if (samples.length < histories.length) return undefined
     const agreement = { counts: samples, logIndex: undefined, lackingStoreIds: [] }
     try {
-      if (this.#trustsNumbers)
-        return (
-          findLackingDuringWrites(histories) ??
-          ((await this.#confirmsRead(samples, isTransactionalKey(this.#region.range.start))) ? agreement : undefined)
-        )
-      if (!this.#hasEqualEnds) {
-        const lackedRows = await this.#compareEnds(samples)
+      if (this.#trustsNumbers) {
+        const isLastRound = histories.every(({ length }) => length >= MIN_ROUNDS)
+        const hasLongValues = isTransactionalKey(this.#region.range.start)
+        const isConfirmed = async () =>
+          !differInSize(samples, isLastRound ? MAX_KEYS_PER_ENTRY : USUAL_KEYS_PER_ENTRY) &&
+          this.#confirmsRead(samples, hasLongValues)
+        return findLackingDuringWrites(histories) ?? ((await isConfirmed()) ? agreement : undefined)
+      }
+      if (!this.#hasEqualRows) {
+        const lackedRows = await this.#compareRows(samples, leader)
         if (lackedRows === undefined) return exact && { doubt: text('rowComparison.count.noEvidence') }
         if (lackedRows.length > 0)
           return { ...agreement, lackedRows, lackingStoreIds: lackedRows.map(({ storeId }) => storeId) }
-        this.#hasEqualEnds = true
+        this.#hasEqualRows = true
       }
       if (exact === undefined && this.#options.afterRead !== undefined) return agreement
       const { signal } = this.#options
@@ -196,96 +207,69 @@ class Judge {
         return { doubt: text('rowComparison.failed', { reason: SandboxError.from(thrown).fullText }) }
       // A store without DumpRegion is far older than the compaction filter.
       this.#trustsNumbers = true
-      return this.decide(histories)
+      return this.decide(histories, leader)
     }
   }
 
-  /** Returns whether these counts, which were taken during writes, give no reason to doubt a read. */
+  /** Returns whether these counts, which were taken during writes, give no reason to doubt the end of a read. */
   async #confirmsRead(samples: readonly Sample[], hasLongValues: boolean): Promise<boolean> {
-    const { afterRead } = this.#options
-    if (afterRead === undefined || samples.some((sample) => samples.some((other) => this.#seemsShorter(sample, other))))
-      return false
+    const { afterRead, signal } = this.#options
+    if (afterRead === undefined || this.#differAtEnds(samples)) return false
     const greatest = samples
       .flatMap(({ last }) => last ?? [])
       .sort(byKey)
       .at(-1)
-    const leaders = samples.filter(({ isLeader }) => isLeader)
-    if (greatest === undefined || leaders.length === 0) return true
+    const last = samples.find(({ isLeader }) => isLeader)?.last
+    if (greatest === undefined || last === undefined) return true
     // A long value or a lock is found even if a damaged block hides the versions before it.
-    const endsAtVersion = ({ last }: Sample) => !hasLongValues && last !== undefined && last.ts !== MAX_TS
-    if (leaders.every((leader) => endsAtVersion(leader) && byKey(leader.last ?? greatest, greatest) === 0)) return true
-    return (await afterRead.reaches?.(greatest.key)) ?? leaders.every(endsAtVersion)
-  }
-
-  /** Whether a replica has less than another one, beyond what the writes between their counts explain. */
-  #seemsShorter(sample: Sample, other: Sample): boolean {
-    if (other.versions === 0) return false
-    const { first, last } = sample
-    if (first === undefined || last === undefined) return true
-    const recentTs = timestampAt(this.#client.clock.wallTimeMs() - RECENT_WRITE_MS)
-    if (last.ts < recentTs && byKey(last, other.last ?? last) < 0) return true
-    // With transactions, the first key can be that of a lock or a long value. Stores show their first rows instead.
-    const isFirstRow = this.#trustsNumbers || sample.role !== 'store'
-    if (isFirstRow && first.ts < recentTs && byKey(first, other.first ?? first) > 0) return true
-    const entriesApart = Math.max(other.maxIndex - sample.minIndex, sample.maxIndex - other.minIndex)
-    return this.#trustsNumbers && other.versions - sample.versions > entriesApart * MAX_KEYS_PER_ENTRY
-  }
-
-  /** Returns a row for each replica that lacks one at its ends, or undefined if they could not be compared. */
-  async #compareEnds(samples: readonly Sample[]): Promise<Verdict['lackedRows']> {
-    // DumpRegion can crash other nodes than stores.
-    if (samples.some(({ role }) => role !== 'store'))
-      return samples.some((sample) => samples.some((other) => this.#seemsShorter(sample, other))) ? undefined : []
-    const index = maxOf(samples.map(({ maxIndex }) => maxIndex))
-    let withEnd = this.#options.afterRead === undefined
-    let edges = await this.#readEdges(samples, index, withEnd)
-    const hasLongValues = edges.some(({ rows }) => rows.hasLongValues)
-    if (!withEnd && edges.some(({ rows }) => !rows.hasEnd) && !(await this.#confirmsRead(samples, hasLongValues)))
-      edges = await this.#readEdges(samples, index, (withEnd = true))
-    const lackedRowOf = ({ sample: { storeId }, rows }: Edges) =>
-      edges.flatMap((other) => {
-        const key = findLackedRow(rows, other.rows)
-        return key === undefined ? [] : { storeId, otherId: other.sample.storeId, key }
-      })[0]
-    // A row that was being written is there once the replica has applied all that the others had.
-    const suspects = edges.filter((each) => lackedRowOf(each) !== undefined).map(({ sample }) => sample)
-    const again = await this.#readEdges(suspects, maxOf(edges.map(({ maxIndex }) => maxIndex)), withEnd)
-    const lackedRows = again.flatMap((each) => lackedRowOf(each) ?? [])
-    return lackedRows.length === 0 && withEnd && edges.some(({ rows }) => !rows.hasEnd) ? undefined : lackedRows
-  }
-
-  /**
-   * Reads the ends of replicas once they have applied an entry. One that is behind has rows that were deleted long ago.
-   * @throws SandboxError RPC_FAILED if one stays behind, or gets another range; the errors of NodeInspection
-   */
-  #readEdges(samples: readonly Sample[], index: number, withEnd: boolean): Promise<Edges[]> {
-    const { clock } = this.#client
-    const { signal } = this.#options
-    const { id } = this.#region
-    const deadlineMs = Math.max(this.#deadlineMs, clock.monotonicMs() + CATCH_UP_MS)
-    const read = async (sample: Sample): Promise<Edges> => {
-      const { node, storeId } = sample
-      const failure = (reason: 'behind' | 'changed') =>
-        new SandboxError('RPC_FAILED', text(`rowComparison.count.${reason}`, { store: text.node(storeId) }))
-      while ((await readLogPosition(node, id, signal)).minIndex < index) {
-        if (clock.monotonicMs() >= deadlineMs) throw failure('behind')
-        await clock.sleep(ROUND_PAUSE_MS, signal)
-      }
-      const rows = await readEdgeRows(node, this.#region, sample, { withEnd, signal })
-      const version = (await node.regionInfo([id], { signal }))[0]?.definition?.epoch?.version
-      if (samples.some((each) => each.version !== version)) throw failure('changed')
-      return { sample, rows, maxIndex: (await readLogPosition(node, id, signal)).maxIndex }
+    const isVersion = !hasLongValues && last.ts !== MAX_TS
+    const isAfterRead = this.#isRecent(last) && compareBytes(last.key, afterRead.key ?? last.key) >= 0
+    if (isVersion && (byKey(last, greatest) === 0 || isAfterRead)) return true
+    if (afterRead.reaches === undefined) return isVersion
+    for (let attempt = 1; !(await afterRead.reaches(greatest.key)); attempt++) {
+      // A row that is being inserted appears in a moment.
+      if (attempt === MIN_ROUNDS || !this.#isRecent(greatest)) return false
+      await this.#client.clock.sleep(ROUND_PAUSE_MS, signal)
     }
-    return Promise.all(samples.map(read))
+    return true
+  }
+
+  /** Whether a replica begins later or ends earlier than another one, at a key that no recent write explains. */
+  #differAtEnds(samples: readonly Sample[]): boolean {
+    const isShorter = ({ first, last, role }: Sample, other: Sample) => {
+      if (first === undefined || last === undefined) return other.versions > 0
+      // With transactions, the first key can be that of a lock or a long value. Stores show their first rows instead.
+      const isFirstRow = this.#trustsNumbers || role !== 'store'
+      const beginsLate = isFirstRow && !this.#isRecent(first) && byKey(first, other.first ?? first) > 0
+      return beginsLate || (!this.#isRecent(last) && byKey(last, other.last ?? last) < 0)
+    }
+    return samples.some((sample) => samples.some((other) => isShorter(sample, other)))
+  }
+
+  #isRecent({ ts }: StoredKey): boolean {
+    return ts >= timestampAt(this.#client.clock.wallTimeMs() - RECENT_WRITE_MS)
+  }
+
+  /** Returns a row for each replica that lacks one, or undefined if the rows could not be compared. */
+  async #compareRows(samples: readonly Sample[], leader: Replica): Promise<readonly LackedRow[] | undefined> {
+    // DumpRegion can crash other nodes than stores.
+    if (samples.some(({ role }) => role !== 'store')) return this.#differAtEnds(samples) ? undefined : []
+    return new RowSampler(this.#client, this.#region, leader, samples, {
+      needsEnds: async (hasLongValues) => !(await this.#confirmsRead(samples, hasLongValues)),
+      deadlineMs: this.#deadlineMs,
+      signal: this.#options.signal,
+    }).findLackedRows()
   }
 }
 
-/** The ends of a replica, which include no entry after `maxIndex`. */
-interface Edges {
-  readonly sample: Sample
-  readonly rows: EdgeRows
-  readonly maxIndex: number
-}
+/** Whether a replica has fewer versions than another one, beyond what the entries between their counts can have written. */
+const differInSize = (samples: readonly Sample[], keysPerEntry: number): boolean =>
+  samples.some((sample) =>
+    samples.some((other) => {
+      const entriesApart = Math.max(other.maxIndex - sample.minIndex, sample.maxIndex - other.minIndex)
+      return other.versions - sample.versions > entriesApart * keysPerEntry
+    }),
+  )
 
 const byKey = (left: StoredKey, right: StoredKey): number => compareBytes(left.key, right.key)
 

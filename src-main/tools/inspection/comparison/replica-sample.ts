@@ -27,14 +27,19 @@ export interface StoredKey {
   readonly ts: bigint
 }
 
-/** A count that includes the entries up to `minIndex`, and none after `maxIndex`. */
-export interface Sample extends ReplicaCount {
+/** A replica that has answered. */
+export interface Replica {
+  readonly storeId: number
   readonly node: NodeInspection
+  /** The version of its epoch. */
+  readonly version: bigint | undefined
+}
+
+/** A count that includes the entries up to `minIndex`, and none after `maxIndex`. */
+export interface Sample extends ReplicaCount, Replica {
   readonly role: StoreRole
   readonly minIndex: number
   readonly maxIndex: number
-  /** The version of the replica's epoch. */
-  readonly version: bigint | undefined
   /** The first key of the first column family that has any. */
   readonly first: StoredKey | undefined
   /** The greatest key that the count has reached in any column family. */
@@ -54,29 +59,28 @@ export async function takeSample(
   store: Store,
   region: Region,
   signal: AbortSignal | undefined,
-  onLeader: () => void = () => undefined,
+  onLeader: (leader: Replica) => void = () => undefined,
 ): Promise<Sample | undefined> {
   const node = await contactStore(client, store, { signal })
   // The new region of a split gets its keys through the log of its parent, so its own index does not show them.
   const [record] = await node.regionInfo([region.id], { signal })
   if (record?.state !== StoreRegionState.NORMAL) return undefined
   const before = await readLogPosition(node, region.id, signal)
-  if (before.isLeader) onLeader()
+  const replica = { storeId: store.id, node, version: record.definition?.epoch?.version }
+  if (before.isLeader) onLeader(replica)
   const countOptions = { signal, isRequested: true, timeoutMs: COUNT_TIMEOUT_MS }
   const { regionActualMetrics } = await node.debug(DebugType.STORE_REGION_ACTUAL_METRICS, [region.id], countOptions)
   const { maxIndex, isLeader } = await readLogPosition(node, region.id, signal)
   const metrics = regionActualMetrics?.regionMetricses[0]
   if (metrics === undefined) throw noNumbersError()
   return {
-    storeId: store.id,
-    node,
+    ...replica,
     role: roleOfStore(store),
     versions: Number(metrics.rowCount),
     bytes: Number(metrics.regionSize),
     minIndex: before.minIndex,
     maxIndex,
     isLeader,
-    version: record.definition?.epoch?.version,
     first: storedKeyOf(metrics.minKey, region),
     last: storedKeyOf(metrics.maxKey, region),
   }

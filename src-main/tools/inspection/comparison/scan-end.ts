@@ -2,11 +2,11 @@
 // nothing. One that begins after the block works. So a scan that continues to a later row has met no such block, and a row that only
 // a later start finds is the proof of one. Both use the newest rows, and neither depends on the rows staying as they are.
 
-import { compareBytes, keyAfter, noBytes } from '#base/bytes/bytes'
+import { compareBytes, keyAfter, largerKey, noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ScanGap } from '#database/client/cluster-snapshot'
-import type { KeyRange } from '#database/model/key-range'
+import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { scanAllNamespaces } from '../keys/scan-pairs'
 
@@ -14,59 +14,55 @@ import { scanAllNamespaces } from '../keys/scan-pairs'
 const PAGE_KEYS = 100
 const MAX_PROBES = 32
 
-/** The place in a region after which a read has found no row, and nothing has shown yet that there is none. */
+/**
+ * Scans the gaps of one read in one region again, and stays at the first one beyond which it finds no row. Its methods throw the
+ * errors of a scan.
+ */
 export class ScanEnd {
   readonly #client: ClusterClient
   readonly #regionEnd: Uint8Array
   readonly #signal: AbortSignal | undefined
-  #gap: ScanGap
+  #gap: ScanGap | undefined
   /** The key after the last row that a scan from the gap's start has reached without a break. */
-  #next: Uint8Array
+  #next: Uint8Array = noBytes
+  #hasOtherRows = false
 
-  private constructor(client: ClusterClient, regionEnd: Uint8Array, gap: ScanGap, signal: AbortSignal | undefined) {
+  constructor(client: ClusterClient, region: KeyRange, signal: AbortSignal | undefined) {
     this.#client = client
-    this.#regionEnd = regionEnd
+    this.#regionEnd = region.end
     this.#signal = signal
-    this.#gap = gap
-    this.#next = gap.start
   }
 
-  /**
-   * Returns the first gap of a read beyond which a scan finds no row in the region, or undefined if it passes them all.
-   * @param gaps in key order, and within the region
-   * @throws the errors of a scan, as all methods
-   */
-  static async find(
-    client: ClusterClient,
-    region: KeyRange,
-    gaps: readonly ScanGap[],
-    signal: AbortSignal | undefined,
-  ): Promise<ScanEnd | undefined> {
-    let end: ScanEnd | undefined
+  /** The start of the gap that no row has followed, or undefined if the scan has passed them all. */
+  get key(): Uint8Array | undefined {
+    return this.#gap?.start
+  }
+
+  /** Whether another store than that of the read has returned rows within a gap. They are new, or the first store lacks them. */
+  get hasOtherRows(): boolean {
+    return this.#hasOtherRows
+  }
+
+  /** Scans from each gap to the next row. @param gaps in key order, and within the region */
+  async pass(gaps: readonly ScanGap[]): Promise<void> {
     for (const gap of gaps) {
-      // One page can pass many gaps.
-      if (end !== undefined && compareBytes(gap.start, end.#next) <= 0) end.#gap = gap
-      else end = new ScanEnd(client, region.end, gap, signal)
-      if (compareBytes(gap.end, region.end) >= 0 || !(await end.reaches(gap.end))) return end
+      // One page can pass many gaps, but it tells nothing about the rows in them.
+      const isSameStore = gap.leader === this.#client.lastLeaderOf(gap.start)
+      this.#next = isSameStore ? largerKey(this.#next, gap.start) : gap.start
+      this.#gap = gap
+      if (compareBytes(gap.end, this.#regionEnd) >= 0 || !(await this.reaches(gap.end))) return
     }
-    return undefined
-  }
-
-  /** The key at which the scan has found nothing. */
-  get key(): Uint8Array {
-    return this.#next
-  }
-
-  /** Whether a second scan has found rows here. They are new, or another replica has answered the read. */
-  get hasRows(): boolean {
-    return compareBytes(this.#next, this.#gap.start) > 0
+    this.#gap = undefined
   }
 
   /** Returns whether a scan from here gets to a row at or after the key. It reads the keys up to that row. */
   async reaches(key: Uint8Array): Promise<boolean> {
+    const gap = this.#gap
     const hasPassed = () => compareBytes(key, this.#next) < 0
-    if (hasPassed()) return true
+    if (gap === undefined || hasPassed()) return true
     for await (const page of this.#scanKeys({ start: this.#next, end: this.#regionEnd }, Infinity)) {
+      const isInGap = page[0] !== undefined && rangeContains(gap, page[0].key)
+      this.#hasOtherRows ||= isInGap && gap.leader !== this.#client.lastLeaderOf(gap.start)
       this.#next = keyAfter(page.at(-1)?.key ?? noBytes)
       if (hasPassed()) return true
     }
@@ -78,6 +74,7 @@ export class ScanEnd {
    * if twice as many rows follow the damaged block as it has. Together, the probes read each key at most once.
    */
   async findHiddenRow(): Promise<Uint8Array | undefined> {
+    if (this.#gap === undefined) return undefined
     const starts = [...laterKeys(this.#gap), this.#gap.end]
       .filter((key) => compareBytes(key, this.#next) > 0 && compareBytes(key, this.#regionEnd) < 0)
       .sort(compareBytes)
