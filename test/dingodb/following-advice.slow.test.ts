@@ -169,7 +169,7 @@ describe('the advice of doctor for DingoDB', () => {
         await troubles[trouble](cluster)
         // The SQL layer advances the safe point as soon as no lock holds it back.
         if (trouble === 'lock-holds-safe-point')
-          cluster.clock.setTimer(16_000, () => cluster.garbageCollection.safePoint = undefined)
+          cluster.clock.setTimer(16_000, () => (cluster.garbageCollection.safePoint = undefined))
       })
     },
   )

@@ -62,7 +62,7 @@ describe.each(['r', 'x'])('a new replica in DingoDB, in the namespace %s', (name
     cluster.region(90_001).leaderStoreId = 20_004
     expect(await run('get b --table T')).toMatchObject({ status: 3 })
     const { status, stdout } = await run('region compare 90001 --rows')
-    expect(stdout).toMatch(/Store 20004 lacks rows.*( 0 stored versions.* 2 stored|the row x\/70002\/a).*--from 20004/s)
+    expect(stdout).toMatch(/Store 20004 lacks rows.*( 0 stored versions.* 2 stored|the row T\/a).*--from 20004/s)
     expect(status).toBe(5)
   })
 

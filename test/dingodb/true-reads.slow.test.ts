@@ -2,7 +2,7 @@
 // and after compactions, and one that has missed rows never does. The truth is the list of rows that the test has written.
 
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { concatBytes } from '#base/bytes/bytes'
+import { concatBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { SeededRandom } from '#base/env'
 import { encodeRange } from '#database/engine/mvcc/version-codec'
@@ -102,6 +102,9 @@ describe('a healthy table of DingoDB', () => {
       // The last key of such a region is a deletion.
       ...(valueBytes === 1 && {
         passing: (count: number) => table.put(`zz${count + 100}`, value).then(() => table.delete(`zz${count + 100}`)),
+      }),
+      ...(namespace === 'r' && {
+        deletions: (count: number) => table.delete(`z${String(40 - count).padStart(5, '0')}`),
       }),
       updates: (count: number) => table.put(keyOf((count * 97) % 700), value),
     }
@@ -232,6 +235,29 @@ describe.each([
       await stop?.()
     }
     expect(failures).toBe(32)
+  })
+})
+
+describe('a damaged block in a table with columns and one replica', () => {
+  it('fails the page of Data that begins at it, and a count if it spans a change of the first column', async () => {
+    const { clock, cluster, run } = await clusterToChange()
+    const rows = Array.from({ length: 2_000 }, (_, id) => `${['Aalen', 'Bonn', 'Essen', 'Kiel'][id % 4]},${id}\n`)
+    await run('table import T - --create --key city,id --replicas 1 --namespace x', {
+      input: `city,id\n${rows.join('')}`,
+    })
+    const { range, leaderStoreId } = cluster.region(70_002)
+    const client = cluster.client({ readOnly: true })
+    const keys = (await clock.finish(allOf(client.transactionalReads.scan(range)))).map(({ key }) => key)
+    const damage = (first: number) =>
+      Object.assign(cluster.store(leaderStoreId), { damagedKey: keys[first], damagedUntil: keys[first + 100] })
+    damage(100)
+    const request = { from: keyAfter(keys[99]!), rangeStart: range.start, rangeEnd: range.end, limit: 50 }
+    const page = keyspaceCalls(new ClusterReader({ kind: 'remote', client }, clock)).page(request)
+    await expect(clock.finish(page)).rejects.toMatchObject({ details: { reason: 'rowsHidden' } })
+    for (const first of [450, 950]) {
+      damage(first)
+      expect((await run('scan --table T --count')).status).toBe(1)
+    }
   })
 })
 

@@ -118,14 +118,11 @@ async function matchTables(...[cluster, name, schema]: TableQuery) {
       : []),
   ]
   const advice = hints.length > 1 ? hints : hints[0]
-  const missing = new SandboxError(
-    'CLIENT_NOT_FOUND',
-    text(cluster.client.outage ? 'operations.noTableOnStores' : 'operations.noTable', { table: wanted }),
-    {
-      advice,
-      details: { table: name, ...(schema !== undefined && { schema }), ...(catalogue.sqlError && { mayExist: true }) },
-    },
-  )
+  const reason = catalogue.sqlError ? 'tableNotFound' : cluster.client.outage ? 'noTableOnStores' : 'noTable'
+  const missing = new SandboxError('CLIENT_NOT_FOUND', text(`operations.${reason}`, { table: wanted }), {
+    advice,
+    details: { table: name, ...(schema !== undefined && { schema }), ...(catalogue.sqlError && { mayExist: true }) },
+  })
   const toRead = exact ?? (similar.length === 1 ? similar.find(isOfSqlLayer) : undefined)
   return { exact, toRead, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }
 }

@@ -220,6 +220,7 @@ export const en = {
       'Exports put an apostrophe before texts such as =1+1, so that spreadsheets do not run them. An import removes it, unless you check this.',
     saveDo: 'Save',
     read: '{count} row read | {count} rows read',
+    savedRows: 'The file was saved with {count} row. | The file was saved with {count} rows.',
     skipped: '{count} pair that is not a row was skipped. | {count} pairs that are not rows were skipped.',
     tooLarge:
       'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "`dingo-sandbox table export TABLE --output FILE`".',

@@ -217,6 +217,7 @@ export const zhCN: Texts<typeof en> = {
       '导出时会在 =1+1 这类文本前加一个单引号，以免电子表格执行它。导入时默认去掉这个单引号，勾选此项则保留。',
     saveDo: '保存',
     read: '已读取 {count} 行',
+    savedRows: '文件已保存，共 {count} 行。',
     skipped: '已跳过 {count} 个不是行的键值对。',
     tooLarge:
       '该表太大，无法在此完整保存：文件只包含前 {count} 行。要保存全部行，请运行“`dingo-sandbox table export TABLE --output FILE`”。',

@@ -37,7 +37,8 @@ export const en = {
     running: 'Comparing the rows…',
     onRequest: 'Replicas with the same metadata can still have different rows.',
     readOnly: 'Rows are not compared while the cluster is read-only.',
-    byCounting: 'DingoDB can only count the rows. Each store reads its whole replica for that.',
+    byCounting:
+      'In DingoDB, this compares counts, and some rows if necessary. Each store reads its whole replica for that.',
     differ: 'The replicas have different rows',
     show: 'Show the difference',
     calls: 'Show the calls of {store}',

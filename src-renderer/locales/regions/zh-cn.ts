@@ -37,7 +37,7 @@ export const zhCN: Texts<typeof en> = {
     running: '正在对比各行…',
     onRequest: '元数据相同的副本，其中的行仍可能不一致。',
     readOnly: '集群只读时不对比各行。',
-    byCounting: 'DingoDB 只能统计行数。为此每个 Store 都要读取整个副本。',
+    byCounting: '在 DingoDB 中，这会对比数量，必要时再对比部分行。为此每个 Store 都要读取整个副本。',
     differ: '各副本的行不一致',
     show: '查看差异',
     calls: '查看 {store} 的调用',

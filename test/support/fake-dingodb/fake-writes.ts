@@ -24,8 +24,9 @@ import type { FakeDingoDB } from './fake-dingodb'
 import { fakeVectorRegion } from './fake-indexes'
 import type { FakeStore } from './fake-store'
 import { listedIndexMessage } from './fake-tenants'
+import { putCommitted } from './recorded-data'
 import type { FakeRegion } from './regions'
-import { countReplica } from './replica-data'
+import { entriesIn } from './replica-data'
 
 const FIRST_TABLE_ID = 70_001
 /** Of keys or vectors in one request. */
@@ -178,7 +179,10 @@ export class FakeWrites {
       kvBatchDelete: async ({ context, keys }) => {
         this.#noteWrite(store.regionFor(context, keys), keys)
         const values = await data.getMany(keys)
-        for (const key of keys) await data.write(new RawWriteBatch().delete(key))
+        const batch = new RawWriteBatch()
+        // A deletion stays as a version, which counts include (Storage::KvDelete in engine/storage.cc). No raw read looks there.
+        for (const key of keys) putCommitted(batch.delete(key), key, undefined, this.#cluster.timestamp())
+        await data.write(batch)
         return { keyStates: values.map((value) => value !== undefined) }
       },
       txnPrewrite: (value) => {
@@ -288,7 +292,7 @@ export class FakeWrites {
       const counted = cluster.regions.get(id)
       if (counted === undefined || counted.leaderStoreId === 0) return
       const data = cluster.store(counted.leaderStoreId).dataOf({ regionId: BigInt(id) })
-      counted.reportedRows = Number((await countReplica(data, counted)).rowCount)
+      counted.reportedRows = (await entriesIn(data, counted)).length
     }
     this.#countTimers.set(
       id,

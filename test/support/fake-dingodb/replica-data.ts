@@ -89,7 +89,7 @@ function filtered(iterator: RawIterator, keeps: (key: Uint8Array) => boolean): R
 }
 
 /** Raw rows are kept under their plain keys, and get the timestamp of their last write here. */
-async function entriesIn(
+export async function entriesIn(
   data: RawReader,
   { range, writtenAt }: FakeRegion,
   columnFamily?: string,
@@ -108,8 +108,10 @@ async function entriesIn(
  */
 export async function countReplica(data: RawReader, region: FakeRegion) {
   const { id, range } = region
-  const names = isTransactionalKey(range.start) ? [families.data, families.lock, families.write] : [undefined]
-  const byFamily = await Promise.all(names.map((name) => entriesIn(data, region, name)))
+  const read = (name?: string) => entriesIn(data, region, name)
+  const byFamily = isTransactionalKey(range.start)
+    ? await Promise.all([families.data, families.lock, families.write].map(read))
+    : [[...(await read()), ...(await read(families.write))].sort((left, right) => compareBytes(left.key, right.key))]
   const entries = byFamily.flat()
   return {
     id: BigInt(id),

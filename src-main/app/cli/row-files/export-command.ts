@@ -26,7 +26,7 @@ gets an apostrophe in front, which "table import" removes.
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
 Vectors are exported as JSON lines.
 ${WHERE_HELP}
-In DingoDB, the export fails if the counts of a region's replicas differ. If they cannot be compared, as during writes,
+In DingoDB, the export fails if a replica lacks rows. If the replicas cannot be compared, as when a store is down,
 FILE is saved, and the exit status is 6.
 From --folder, it saves the rows that can be read, and always exits with 6: FOLDER_MAY_BE_OLD, or FOLDER_ROWS_MISSING with the
 missing keys. Without the folder of a coordinator, the columns are unknown, and the file has keys and values.`,

@@ -14,7 +14,7 @@ import type { ReachOptions } from '../options'
 /** The option that turns off {@link checkRead}. */
 export const noCompareOption = {
   'no-compare': {
-    help: "do not compare the counts of DingoDB's replicas, which reads all of them; rows can then be missing without an error",
+    help: "do not compare DingoDB's replicas, which reads all of them; rows can then be missing without an error",
   },
 } as const satisfies OptionTable
 

@@ -75,7 +75,7 @@ key column: "scan 100 200 --table SHOP.ORDERS --limit 20". --prefix is its value
 In a vector table, START and END are ids.
 ${WHERE_HELP}
 The rows are those of one moment. In DingoDB, that holds only for tables with transactions.
-In DingoDB, --count fails if the counts of a region's replicas differ, and has exit status 6 if they cannot be compared.
+In DingoDB, it fails if a damaged file has hidden rows. --count compares all replicas, and has exit status 6 if it cannot.
 A list of rows compares them for each whole region that has returned fewer rows than its store has reported.`,
   options: scanOptions,
   endsWithOutput: () => true,

@@ -142,7 +142,11 @@ function describeSilence(outage: CoordinatorOutage, nameOf: CoordinatorNamer) {
       title: text('conditions.outage.noLeader'),
       effect,
       advice: [text('conditions.outage.election'), next, ...nameAll],
-      steps: [...stepsFor('wait', answering), ...steps, ...stepsFor('repair-network', silent.length > 0 ? [] : answering)],
+      steps: [
+        ...stepsFor('wait', answering),
+        ...steps,
+        ...stepsFor('repair-network', silent.length > 0 ? [] : answering),
+      ],
     }
   }
   const isMinority = claimant !== undefined || silent.length + empty.length >= answering.length - empty.length

@@ -51,7 +51,8 @@ export const en = {
     connect:
       'Check that more than half of the coordinators are running and can reach each other at their Raft addresses.',
     election: 'An election may be running, which can take DingoDB a minute and a half. Wait, and check again.',
-    ifNoElection: 'If there is still no leader then, check that the coordinators reach each other at their Raft addresses.',
+    ifNoElection:
+      'If there is still no leader then, check that the coordinators reach each other at their Raft addresses.',
     reach: 'Start the coordinators. If they are running, check the addresses and the network from this machine.',
     onlyStores: 'Of the given nodes, only stores answer',
     roleUnknown: 'A node that does not answer can be a coordinator or a store.',

@@ -76,10 +76,12 @@ export const en = {
     hiddenRow:
       'The scan of region {region} has ended before the row {key}, which exists. A file of its leader is probably damaged.',
     hiddenAdvice:
-      "Read that store's log. To accept the rows before the damage, try again without comparing the replicas (--no-compare); a scan from that row gets those after it.",
-    transfer: 'Run "region transfer {region} {store} --force", so that a replica with all rows leads.',
-    advice:
-      'To accept the rows that the leaders have, try again without comparing the replicas (--no-compare). "region compare --rows" explains how to replace a replica.',
+      'Read the log of that store. A scan that begins after the damaged block works, for example at that row; some rows before it may be readable, too. {accept}',
+    transfer:
+      'Run "region transfer {region} {store} --force", so that a replica with all rows leads. The comparison still fails until the other replica is replaced.',
+    advice: '"region compare --rows" explains how to replace a replica. {accept}',
+    accept:
+      'To accept the rows that the leaders return, switch the comparison off: --no-compare in commands, compareReplicas: false in the library, or the option in the export dialog.',
     unchecked:
       'Rows may be missing: not all replicas of region {region} were compared. {reason} | Rows may be missing: not all replicas of {count} regions were compared. Region {region}: {reason}',
     short:
@@ -88,7 +90,7 @@ export const en = {
       'Rows may be missing: regions have changed since the read, so not all replicas were compared. Try again.',
     failed: 'Rows may be missing: not all replicas were compared. {reason}',
     single:
-      '{count} region has only one replica, so a damaged file could hide its last rows unnoticed. | {count} regions have only one replica, so a damaged file could hide their last rows unnoticed.',
+      '{count} region has only one replica, so rows that a damaged file hides can go unnoticed. | {count} regions have only one replica, so rows that a damaged file hides can go unnoticed.',
   },
   skipped: {
     noAnswer: '{store} was not compared, because it does not answer.',

@@ -46,7 +46,7 @@ export const zhCN: Texts<typeof en> = {
     equal: '在日志条目 {index} 处，{stores} 各有 {count} 个已存储的版本。',
     differ: 'Region {region} 的各副本的行不一致。',
     lacks: '{Store store} 缺少行：在它上面统计到 {size}，而 {Store other} 上有 {otherSize}。',
-    lacksRow: '{Store store} 缺少行：{Store other} 上的行 {key} 在它上面不存在。',
+    lacksRow: '{Store store} 缺少行：它没有行 {key}，而 {Store other} 有。',
     sameEnds: '{stores} 的开头和末尾的行一致。',
     onlyEnds: '旧版本数量不同时，只对比了开头和末尾的行。此 DingoDB 的每个副本会自行清除旧版本。',
     noEvidence: '版本数量不同，但没有发现哪个副本缺少行。事务表的各副本可能会自行清除旧版本。',
@@ -66,15 +66,17 @@ export const zhCN: Texts<typeof en> = {
     differs: 'DingoDB 可能漏掉了一些行。{findings}',
     hiddenRow: 'Region {region} 的扫描在行 {key} 之前就结束了，而该行存在。它的 leader 上可能有文件损坏。',
     hiddenAdvice:
-      '请查看该 Store 的日志。如果接受损坏处之前的行，请关闭副本对比（--no-compare）后重试；从该行开始扫描可以得到损坏处之后的行。',
-    transfer: '请运行“region transfer {region} {store} --force”，让行完整的副本成为 leader。',
-    advice:
-      '如果接受各 leader 现有的行，请关闭副本对比（--no-compare）后重试。“region compare --rows”会说明如何替换副本。',
+      '请查看该 Store 的日志。从损坏的块之后开始的扫描可以正常进行，例如从该行开始；它之前的一些行也可能可以读取。{accept}',
+    transfer:
+      '请运行“region transfer {region} {store} --force”，让行完整的副本成为 leader。在替换另一个副本之前，对比仍会失败。',
+    advice: '“region compare --rows”会说明如何替换副本。{accept}',
+    accept:
+      '如果接受各 leader 返回的行，请关闭副本对比：命令中使用 --no-compare，库中使用 compareReplicas: false，或取消导出对话框中的选项。',
     unchecked: '可能缺少行：有 {count} 个 Region 的副本未全部对比。Region {region}：{reason}',
     short: '可能缺少行：Region {region} 返回了 {count} 行，但它的 Store 上次报告的是 {reported} 行。{reason}',
     regionsChanged: '可能缺少行：读取之后 Region 发生了变化，因此副本未全部对比。请重试。',
     failed: '可能缺少行：副本未全部对比。{reason}',
-    single: '有 {count} 个 Region 只有一个副本，因此文件损坏时，末尾的行可能被漏掉而无法发现。',
+    single: '有 {count} 个 Region 只有一个副本，因此可能无法发现因文件损坏而漏掉的行。',
   },
   skipped: {
     noAnswer: '{store} 没有应答，因此未参与对比。',

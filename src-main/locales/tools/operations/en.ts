@@ -1,6 +1,7 @@
 /** The refusals and notes of the operations on tables, rows, regions and jobs. */
 export const en = {
   noTable: 'There is no table {table}.',
+  tableNotFound: 'The table {table} could not be found.',
   noTableOnStores: 'The stores that were read have no table {table}.',
   didYouMean: 'Did you mean {names}?',
   unreadSqlTables: "The SQL layer's list of tables could not be read: {reason}",

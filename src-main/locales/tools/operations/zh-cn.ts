@@ -3,6 +3,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   noTable: '没有表 {table}。',
+  tableNotFound: '未能找到表 {table}。',
   noTableOnStores: '已读取的 Store 上没有表 {table}。',
   didYouMean: '你要找的是 {names} 吗？',
   unreadSqlTables: '无法读取 SQL 层的表列表：{reason}',

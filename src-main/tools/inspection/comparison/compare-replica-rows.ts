@@ -9,7 +9,7 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { SkipReason, type CheckResult, type SkippedReplica } from '#proto/sandbox/consistency_pb'
 import type { ClusterReader } from '../cluster-reader'
-import type { TableNames } from '../keys/key-view'
+import { keyViewOf, type TableNames } from '../keys/key-view'
 import { clusterFactsOf, type RegionFacts } from '../regions/region-facts'
 import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from './count-replicas'
 import { differingRowOf } from './differing-row'
@@ -107,7 +107,9 @@ async function compareRegion(
   const parts: RegionRowComparison[] = []
   try {
     if (!reader.capabilities.ownNodes)
-      return [{ ...comparisonOfCounts(entry.id, await countReplicas(reader.client, entry, callOptions)), tableName }]
+      return [
+        { ...comparisonOfCounts(entry.id, await countReplicas(reader.client, entry, callOptions), names), tableName },
+      ]
     for (let key = entry.range.start; compareBytes(key, entry.range.end) < 0;) {
       const result = await reader.client.regions.checkConsistency(key, callOptions)
       parts.push({ ...comparisonOf(result, reader, names), tableName })
@@ -142,7 +144,11 @@ function comparisonOf(
   return { ...commonFields, outcome: 'single', notCompared: [text('rowComparison.single')] }
 }
 
-function comparisonOfCounts(regionId: number, result: ReplicaCounts): Omit<RegionRowComparison, 'tableName'> {
+function comparisonOfCounts(
+  regionId: number,
+  result: ReplicaCounts,
+  names: TableNames,
+): Omit<RegionRowComparison, 'tableName'> {
   const { counts, logIndex, lackingStoreIds: storeIds } = result
   const notCompared = describeUncounted(result).map((reason) => text('rowComparison.count.notChecked', { reason }))
   const comparedStoreIds = counts.map(({ storeId }) => storeId)
@@ -154,7 +160,7 @@ function comparisonOfCounts(regionId: number, result: ReplicaCounts): Omit<Regio
     return { ...commonFields, outcome, versionCount: onlyEnds ? 0 : (counts[0]?.versions ?? 0) }
   }
   const description = [
-    ...describeLacking(result),
+    ...describeLacking(result, (key) => text.key(keyViewOf(key, names).text)),
     text('rowComparison.repair', replicaReplacement(regionId, store).commands),
   ]
   return { ...commonFields, outcome: 'different', versionCount: 0, lacking: { storeIds, description } }

@@ -12,7 +12,7 @@ import { timestampAt } from '#database/model/keys/timestamp'
 import { storeIdsOf, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
 import { errnoOf, isUnknownMethod } from '#database/rpc/errors/dingo-error'
-import type { Text } from '#locales/text'
+import type { KeyParameter, Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ignoreCallFailure } from '../coverage'
@@ -128,13 +128,16 @@ export async function countReplicas(
 }
 
 /** Returns one sentence for each replica that lacks rows: with such a row, or with its numbers and those of the fullest replica. */
-export function describeLacking({ counts, lackingStoreIds, lackedRows }: ReplicaCounts): readonly Text[] {
+export function describeLacking(
+  { counts, lackingStoreIds, lackedRows }: ReplicaCounts,
+  nameKey = (key: Uint8Array): KeyParameter => text.key(key),
+): readonly Text[] {
   if (lackedRows !== undefined) {
     return lackedRows.map(({ storeId, otherId, key }) =>
       text('rowComparison.count.lacksRow', {
         store: text.node(storeId),
         other: text.node(otherId),
-        key: text.key(key),
+        key: nameKey(key),
       }),
     )
   }

@@ -12,7 +12,9 @@ import { scanAllNamespaces } from '../keys/scan-pairs'
 
 /** Most scans for a later row need only the first. */
 const PAGE_KEYS = 100
-const MAX_PROBES = 32
+/** The probes that count upwards from a byte in which neighbouring rows differ, and from one in which distant rows do. */
+const CLOSE_PROBES = 16
+const DISTANT_PROBES = 8
 
 /**
  * Scans the gaps of one read in one region again, and stays at the first one beyond which it finds no row. Its methods throw the
@@ -20,7 +22,7 @@ const MAX_PROBES = 32
  */
 export class ScanEnd {
   readonly #client: ClusterClient
-  readonly #regionEnd: Uint8Array
+  readonly #region: KeyRange
   readonly #signal: AbortSignal | undefined
   #gap: ScanGap | undefined
   /** The key after the last row that a scan from the gap's start has reached without a break. */
@@ -29,7 +31,7 @@ export class ScanEnd {
 
   constructor(client: ClusterClient, region: KeyRange, signal: AbortSignal | undefined) {
     this.#client = client
-    this.#regionEnd = region.end
+    this.#region = region
     this.#signal = signal
   }
 
@@ -50,7 +52,7 @@ export class ScanEnd {
       const isSameStore = gap.leader === this.#client.lastLeaderOf(gap.start)
       this.#next = isSameStore ? largerKey(this.#next, gap.start) : gap.start
       this.#gap = gap
-      if (compareBytes(gap.end, this.#regionEnd) >= 0 || !(await this.reaches(gap.end))) return
+      if (compareBytes(gap.end, this.#region.end) >= 0 || !(await this.reaches(gap.end))) return
     }
     this.#gap = undefined
   }
@@ -60,7 +62,7 @@ export class ScanEnd {
     const gap = this.#gap
     const hasPassed = () => compareBytes(key, this.#next) < 0
     if (gap === undefined || hasPassed()) return true
-    for await (const page of this.#scanKeys({ start: this.#next, end: this.#regionEnd }, Infinity)) {
+    for await (const page of this.#scanKeys({ start: this.#next, end: this.#region.end }, Infinity)) {
       const isInGap = page[0] !== undefined && rangeContains(gap, page[0].key)
       this.#hasOtherRows ||= isInGap && gap.leader !== this.#client.lastLeaderOf(gap.start)
       this.#next = keyAfter(page.at(-1)?.key ?? noBytes)
@@ -70,16 +72,20 @@ export class ScanEnd {
   }
 
   /**
-   * Looks for a row that a scan from here does not get to, by starting at up to 32 later keys. It usually finds one
+   * Looks for a row that a scan from here does not get to, by starting at up to 48 later keys. It usually finds one
    * if twice as many rows follow the damaged block as it has. Together, the probes read each key at most once.
    */
   async findHiddenRow(): Promise<Uint8Array | undefined> {
     if (this.#gap === undefined) return undefined
-    const starts = [...laterKeys(this.#gap), this.#gap.end]
-      .filter((key) => compareBytes(key, this.#next) > 0 && compareBytes(key, this.#regionEnd) < 0)
+    const { start: gapStart, end: gapEnd } = this.#gap
+    const firstKeys: Uint8Array[] = []
+    for await (const page of this.#scanKeys({ start: this.#region.start, end: gapStart }, PAGE_KEYS))
+      for (const { key } of page) firstKeys.push(key)
+    const starts = [...laterKeys(this.#gap, firstKeys), gapEnd]
+      .filter((key) => compareBytes(key, this.#next) > 0 && compareBytes(key, this.#region.end) < 0)
       .sort(compareBytes)
     for (const [position, start] of starts.entries()) {
-      const row = await this.#firstKey({ start, end: starts[position + 1] ?? this.#regionEnd })
+      const row = await this.#firstKey({ start, end: starts[position + 1] ?? this.#region.end })
       if (row === undefined || (await this.reaches(row))) continue
       // It may have been deleted meanwhile. Hot rows come and go, so the scan must miss it twice.
       const exists = async () => (await this.#firstKey({ start: row, end: keyAfter(row) })) !== undefined
@@ -100,27 +106,35 @@ export class ScanEnd {
 
 /**
  * Returns keys after the start of a gap, each about twice as far from it as the one before. They count upwards from the bytes in
- * which the last row differs from earlier ones: a near row shows the last column of the key, and a far one often the first.
+ * which rows differ: neighbours show the last column of the key, and distant rows the first.
+ * @param firstKeys the first keys of the region, which stand in for the rows before the gap if the read has had none
  */
-export function laterKeys({ start, earlierKeys = [] }: Omit<ScanGap, 'end'>): Uint8Array[] {
+export function laterKeys(
+  { start, earlierKeys = [] }: Omit<ScanGap, 'end'>,
+  firstKeys: readonly Uint8Array[],
+): Uint8Array[] {
+  const [near, far] = earlierKeys
   // After a row, the gap's start is that row's key and a zero byte.
-  const lastAt = start.length - (earlierKeys.length === 0 ? 1 : 2)
-  const changedAts = earlierKeys.map((earlier) =>
-    Math.min(
-      lastAt,
-      start.findIndex((byte, at) => byte !== earlier[at]),
-    ),
-  )
+  const lastAt = start.length - (near === undefined ? 1 : 2)
+  const changedAt = (key: Uint8Array | undefined, other: Uint8Array | undefined) => {
+    const at = key === undefined || other === undefined ? -1 : key.findIndex((byte, place) => byte !== other[place])
+    return at < 0 ? undefined : Math.min(at, lastAt)
+  }
   const keys = new Map<string, Uint8Array>()
-  for (const changedAt of changedAts.length === 0 ? [lastAt] : changedAts.toReversed()) {
-    const wanted = Math.min(MAX_PROBES, keys.size + MAX_PROBES / Math.max(1, changedAts.length))
-    for (let at = changedAt; at >= USER_KEY_OFFSET && keys.size < wanted; at--) {
+  const countUpFrom = (firstAt: number | undefined, probes: number) => {
+    const wanted = keys.size + probes
+    for (let at = firstAt ?? 0; at >= USER_KEY_OFFSET && keys.size < wanted; at--) {
       for (let step = 1; step < alphabetAt(start, at).size && keys.size < wanted; step *= 2) {
         const key = countUp(start, at, step)
         keys.set(bytesToHex(key), key)
       }
     }
   }
+  countUpFrom(changedAt(start, far) ?? changedAt(firstKeys[firstKeys.length >> 1], firstKeys.at(-1)), CLOSE_PROBES)
+  countUpFrom(changedAt(start, near) ?? lastAt, CLOSE_PROBES)
+  countUpFrom(changedAt(start, firstKeys[0]), DISTANT_PROBES)
+  // In a table with columns, the first byte only says that the first column is not NULL.
+  countUpFrom(Math.min(USER_KEY_OFFSET + (start[USER_KEY_OFFSET] === 1 ? 1 : 0), lastAt), DISTANT_PROBES)
   return [...keys.values()]
 }
 
@@ -145,7 +159,9 @@ const ALPHABETS = [
 /** Guesses the values that other keys have at a byte. Integers have zeros before their low bytes, and texts have none. */
 function alphabetAt(key: Uint8Array, at: number): { readonly first: number; readonly size: number } {
   const byte = key[at] ?? 0
-  const isText = !key.subarray(Math.max(USER_KEY_OFFSET, at - 3), at).includes(0)
+  const from = Math.max(USER_KEY_OFFSET, at - 3)
+  const isBinary = (each: number) => (each > 1 && each < 0x20) || (each > 0x80 && each < 0xff)
+  const isText = !key.subarray(from, at).includes(0) && !key.subarray(from, at + 4).some(isBinary)
   // DingoDB's codec puts this byte after every eight bytes of a text.
   if (isText && byte === 0xff) return { first: byte, size: 1 }
   return ALPHABETS.find(({ first, size }) => isText && byte >= first && byte < first + size) ?? { first: 0, size: 256 }

@@ -133,7 +133,9 @@ async function save(): Promise<void> {
     rowFileName(next === undefined ? table.name : `${table.name}-partial`, format.value),
     new Blob([start, ...fileParts], { type: `${rowFileMimeTypes[format.value]};charset=utf-8` }),
   )
+  const saved = t('data.files.savedRows', { count: formatCount(rowCount.value, locale.value) }, rowCount.value)
   const problems = [
+    ...(check?.outcome === 'incomplete' ? [saved] : []),
     ...(check?.notes ?? []),
     ...(next === undefined ? [] : [text('data.files.tooLarge', { count: formatCount(rowCount.value, locale.value) })]),
     ...(skipped > 0 ? [t('data.files.skipped', { count: formatCount(skipped, locale.value) }, skipped)] : []),

@@ -352,7 +352,8 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
     }
     const addresses = text.list(votingIds.map((id) => storeOf(id, context)?.raftAddress ?? ''))
     const repair = stepsFor('repair-network', votingIds)
-    if (context.ownNodes) return say(text('repairs.election.connect', { ...about(votingIds), ...counts, addresses }), repair)
+    if (context.ownNodes)
+      return say(text('repairs.election.connect', { ...about(votingIds), ...counts, addresses }), repair)
     // DingoDB's elections last longer than a check. A lost voter explains one; otherwise only time tells it from broken links.
     const wait = say(text('repairs.election.running', counts), stepsFor('wait', votingIds))
     if (votingIds.length < voters.length) return wait
