@@ -14,8 +14,7 @@ import { KvClient } from './kv-client'
 import { RegionClient } from './regions/region-client'
 import { SchedulingClient } from './scheduling-client'
 import { StoreClient } from './store-client'
-import { StoresAlone, type StoresAloneOptions } from './stores-alone/stores-alone'
-import { surveyStores, type StoreAddress } from './stores-alone/survey-stores'
+import type { StoresAlone, StoresAloneOptions } from './stores-alone/stores-alone'
 import { TableClient } from './table-client'
 import { TransactionalReads } from './transactional-reads'
 import { TransactionClient } from './transactions/transaction-client'
@@ -160,11 +159,10 @@ export class ClusterClient {
   /**
    * Takes the maps of stores and regions from the stores' own records, from the next call on. Changes, timestamps,
    * table definitions and jobs then fail with CLIENT_NEEDS_COORDINATORS.
+   * @param Type is passed as to {@link open}, so that commands load it only during an outage
    */
-  readFromStores(options: StoresAloneOptions): void {
-    const survey = (firstStores: readonly StoreAddress[]) =>
-      surveyStores((address) => this.inspection.node(address), firstStores, this.clock, this.#options.timeoutMs)
-    this.#setStoresAlone(new StoresAlone(options, survey, this.clock))
+  readFromStores(Type: typeof StoresAlone, options: StoresAloneOptions): void {
+    this.#setStoresAlone(new Type(options, this.inspection, this.clock, this.#options.timeoutMs))
   }
 
   /** Ends {@link readFromStores}. */

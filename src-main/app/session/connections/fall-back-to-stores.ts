@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { outageOf, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
-import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
+import { StoresAlone, type StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
 import type { KnownStore, Store } from '#database/model/store'
 
 /** The nodes that an earlier contact with a cluster has found. They are asked if the entered ones do not answer. */
@@ -65,7 +65,7 @@ export async function fallBackToStores(
 ): Promise<readonly Store[]> {
   const options = planFallback(SandboxError.from(failure), client.coordinators, known)
   if (options === undefined) throw failure
-  client.readFromStores(options)
+  client.readFromStores(StoresAlone, options)
   try {
     return await client.inspection.stores()
   } catch (thrown) {

@@ -12,7 +12,7 @@ import {
   outageOf,
 } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
-import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
+import { StoresAlone, type StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
 import type { KnownStore, Store } from '#database/model/store'
 import { isSameTag } from '#database/rpc/cluster-identity'
 import { MAX_ELECTION_MS } from '#database/rpc/election-watch'
@@ -333,7 +333,7 @@ export class RemoteCluster implements RemoteSource {
   #setFallback(fallback: StoresAloneOptions | undefined): void {
     this.#fallback = fallback
     if (fallback === undefined) this.client.readFromCoordinators()
-    else this.client.readFromStores(fallback)
+    else this.client.readFromStores(StoresAlone, fallback)
   }
 
   #verifyFingerprint(stores: readonly Store[]): SandboxError | undefined {

@@ -12,9 +12,10 @@ import type { KnownStore } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { needsCoordinatorsError, type CoordinatorOutage } from '../common/coordinator-outage'
+import type { InspectionClient } from '../inspection-client'
 import { formatLocation } from '../regions/region-route'
 import { derivedAnswers, deriveStoreMap, type DerivedCluster } from './derived-answers'
-import type { StoreAddress, Survey } from './survey-stores'
+import { surveyStores, type StoreAddress, type Survey } from './survey-stores'
 
 /** The facts from which a client begins to read a cluster without its coordinators. */
 export interface StoresAloneOptions {
@@ -49,9 +50,9 @@ export class StoresAlone {
   #runningSurvey: Promise<DerivedCluster> | undefined
   #unreadStoreIds: readonly number[] = []
 
-  constructor(options: StoresAloneOptions, surveyStores: SurveyStores, clock: Clock) {
+  constructor(options: StoresAloneOptions, inspection: InspectionClient, clock: Clock, timeoutMs: number | undefined) {
     this.#options = options
-    this.#surveyStores = surveyStores
+    this.#surveyStores = (first) => surveyStores((address) => inspection.node(address), first, clock, timeoutMs)
     this.#clock = clock
     this.#addressesById = new Map(options.knownStores.map(({ id, address }) => [id, address]))
   }
