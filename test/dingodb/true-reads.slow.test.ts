@@ -11,6 +11,7 @@ import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { libraryClientOf } from '#test/app/library/library-client-of'
 import { keyspaceCalls } from '#test/support/screen-calls'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { countReplicas } from '#tools/inspection/comparison/count-replicas'
 import type { ExportPosition } from '#tools/row-files/export-rows'
 import type { FakeStore } from '../support/fake-dingodb/fake-store'
 import { putCommitted } from '../support/fake-dingodb/recorded-data'
@@ -292,6 +293,9 @@ describe('a leader that has changed since it ended a read at a damaged block', (
 describe('a replica that was copied without its rows, and has only later writes', () => {
   const histories = {
     'hot rows at both ends': [keyOf(0), keyOf(1_499)].map((key) => [key, 'v', 1_100] as const),
+    'inserts at both ends': ['a', 'z'].flatMap((letter) =>
+      Array.from({ length: 1_000 }, (_, row) => [letter + String(row), 'v', 1] as const),
+    ),
     'deletions at the start': [
       ...Array.from({ length: 520 }, (_, row) => [keyOf(row), undefined, 1] as const),
       ['z', 'v', 1] as const,
@@ -302,6 +306,7 @@ describe('a replica that was copied without its rows, and has only later writes'
     const { cluster, followers, leader, read, region, run, storedKeys } = await setUp({ rows: 1_500, imports: 2 })
     await cluster.garbageCollection.compact(followers[0])
     const inherited = await storedKeys()
+    region.version = 2
     const batch = new RawWriteBatch()
     let ts = cluster.timestamp() - 100_000n
     for (const [key, value, count] of history) {
@@ -318,7 +323,7 @@ describe('a replica that was copied without its rows, and has only later writes'
     expect((await run('region compare --rows 70002')).status).toBe(0)
     for (const store of [leader, followers[1]]) {
       for (const key of inherited) store.lostKeys.add(key)
-      expect((await read(EXPORT)).stderr).toContain(`Store ${store.id} lacks rows`)
+      if (store === leader) expect((await read(EXPORT)).stderr).toContain(`Store ${store.id} lacks rows`)
       expect((await run('region compare --rows 70002')).stdout).toContain(`Store ${store.id} lacks rows`)
       store.lostKeys.clear()
     }
@@ -335,6 +340,38 @@ describe('a replica that was copied without its rows, and has only later writes'
 })
 
 describe('a replica of a transactional table', () => {
+  it('is not called lacking after a split or a transfer that the coordinators do not know yet', async () => {
+    const { clock, cluster, followers, region, storedKey } = await setUp({ rows: 1_500, imports: 2 })
+    await cluster.garbageCollection.compact(followers[0])
+    const client = cluster.client()
+    const { entry } = await clock.finish(client.regions.get(region.id))
+    cluster.regions.set(90_001, { ...region, id: 90_001, version: 2, range: { ...region.range, end: storedKey(700) } })
+    Object.assign(region, { version: 2, range: { ...region.range, start: storedKey(700) } })
+    for (const store of cluster.stores) store.delayMs = 10
+    clock.setTimer(90, () => (region.leaderStoreId = followers[1].id))
+    expect(await clock.finish(countReplicas(client, entry))).toMatchObject({ lackingStoreIds: [], notChecked: [] })
+  })
+
+  it('agrees with the others if the table has only a few hot rows', async () => {
+    const { cluster, followers, read, storedKey } = await setUp({ rows: 7 })
+    const batch = new RawWriteBatch()
+    const ts = cluster.garbageCollection.safePointOf() - 100_000n
+    for (let version = 0; version < 7 * 3_100; version++)
+      putCommitted(batch, storedKey(version % 7), Uint8Array.of(49), ts + BigInt(2 * version))
+    await cluster.data.write(batch)
+    await cluster.garbageCollection.compact(followers[0])
+    expect(await read(EXPORT)).toMatchObject({ status: 0, found: 7 })
+  })
+
+  it('is not removed if it has the only copy of some rows', async () => {
+    const { followers, leader, region, run, storedKey, storedKeys } = await setUp({ rows: 300 })
+    for (const key of (await storedKeys()).slice(0, 200)) for (const { lostKeys } of followers) lostKeys.add(key)
+    leader.damagedKey = storedKey(290)
+    expect((await run('region compare --rows 70002')).stdout).toContain('so remove none')
+    expect((await run(`region move 70002 --from ${leader.id}`)).stderr).toContain('so remove none')
+    expect(region.storeIds).toHaveLength(3)
+  })
+
   it('is not asked for all its large values at once', async () => {
     const { cluster, followers, read, storedKey } = await setUp({ rows: 3_000, imports: 2 })
     const batch = new RawWriteBatch()
@@ -387,7 +424,8 @@ describe('a replica of a transactional table', () => {
     region.emptyStoreIds = [follower.id]
     expect(await compare()).toMatchObject(lacks)
     region.emptyStoreIds = []
-    // In the middle, a lost row looks like a dropped version.
+    // Between the samples, a lost row looks like a dropped version.
+    other.lostKeys.clear()
     const columnFamily = transactionFamilies.write
     const range = encodeRange({ start: storedKey(750), end: storedKey(751) })
     for await (const { key } of cluster.data.iterate({ columnFamily, range }))

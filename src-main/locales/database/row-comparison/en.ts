@@ -58,6 +58,7 @@ export const en = {
       'Where the numbers of old versions differ, only the first and the last rows were compared. Each replica of this DingoDB drops old versions by itself.',
     noEvidence:
       'The numbers of versions differ, but no replica was found to lack a row. Replicas of a transactional table may drop old versions by themselves.',
+    noneWhole: 'Each replica lacks rows that another one has, so remove none. Copy the folders of their stores first.',
     behind: '{Store store} is still catching up.',
     changed: 'The region has changed its range or its leader on {store store} meanwhile.',
     size: '{count} stored version ({bytes} bytes) | {count} stored versions ({bytes} bytes)',

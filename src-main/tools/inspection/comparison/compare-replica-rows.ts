@@ -2,7 +2,6 @@ import { compareBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import type { OperationOptions } from '#database/client/cluster-client'
-import { replicaReplacement } from '#database/client/common/advice-steps'
 import type { DifferingRow } from '#database/client/common/differing-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import type { Text } from '#locales/text'
@@ -11,7 +10,7 @@ import { SkipReason, type CheckResult, type SkippedReplica } from '#proto/sandbo
 import type { ClusterReader } from '../cluster-reader'
 import { keyViewOf, type TableNames } from '../keys/key-view'
 import { clusterFactsOf, type RegionFacts } from '../regions/region-facts'
-import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from './count-replicas'
+import { countReplicas, describeLacking, describeRepair, describeUncounted, type ReplicaCounts } from './count-replicas'
 import { differingRowOf } from './differing-row'
 
 const MAX_PARALLEL_CHECKS = 4
@@ -161,7 +160,7 @@ function comparisonOfCounts(
   }
   const description = [
     ...describeLacking(result, (key) => text.key(keyViewOf(key, names).text)),
-    text('rowComparison.repair', replicaReplacement(regionId, store).commands),
+    describeRepair(regionId, store, result),
   ]
   return { ...commonFields, outcome: 'different', versionCount: 0, lacking: { storeIds, description } }
 }

@@ -6,6 +6,7 @@
 import { compareBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
+import { replicaReplacement } from '#database/client/common/advice-steps'
 import { MAX_TS } from '#database/engine/transactions/transaction-records'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { timestampAt } from '#database/model/keys/timestamp'
@@ -152,6 +153,16 @@ export function describeLacking(
     )
 }
 
+/** Whether some replica was not found to lack rows. Otherwise each can have the only copy of some, and none may be removed. */
+export const hasWholeReplica = ({ counts, lackingStoreIds }: ReplicaCounts): boolean =>
+  counts.some(({ storeId }) => !lackingStoreIds.includes(storeId))
+
+/** Returns the sentence that says how to replace a replica that lacks rows. */
+export const describeRepair = (regionId: number, storeId: number, result: ReplicaCounts): Text =>
+  hasWholeReplica(result)
+    ? text('rowComparison.repair', replicaReplacement(regionId, storeId).commands)
+    : text('rowComparison.count.noneWhole')
+
 /** Returns all reasons why replicas were not compared, including stores that are down. */
 export const describeUncounted = ({ downStoreIds, notChecked }: ReplicaCounts): readonly Text[] => [
   ...downStoreIds.map((store) => text('rowComparison.count.down', { store: text.node(store) })),
@@ -206,6 +217,11 @@ class Judge {
       return exact && { doubt: text('rowComparison.count.noEvidence') }
     } catch (thrown) {
       ignoreCallFailure(thrown)
+      if (
+        SandboxError.from(thrown).details['isPassing'] === true &&
+        histories.every(({ length }) => length < MIN_ROUNDS)
+      )
+        return undefined
       if (this.#trustsNumbers || !isUnknownMethod(thrown))
         return { doubt: text('rowComparison.failed', { reason: SandboxError.from(thrown).fullText }) }
       // A store without DumpRegion is far older than the compaction filter.
@@ -259,6 +275,7 @@ class Judge {
     if (samples.some(({ role }) => role !== 'store')) return this.#differAtEnds(samples) ? undefined : []
     return new RowSampler(this.#client, this.#region, leader, samples, {
       needsEnds: async (hasLongValues) => !(await this.#confirmsRead(samples, hasLongValues)),
+      isAfterRead: this.#options.afterRead !== undefined,
       deadlineMs: this.#deadlineMs,
       signal: this.#options.signal,
     }).findLackedRows()

@@ -6,7 +6,6 @@ import { MEBIBYTE } from '#base/budget'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { KeyRange } from '#database/model/key-range'
-import type { Region } from '#database/model/region'
 import { Op } from '#proto/dingodb/store_pb'
 import type { Sample, StoredKey } from './replica-sample'
 
@@ -40,16 +39,16 @@ interface DumpedView extends RowView {
 /** Reads parts of one replica of a transactional region. Its methods throw the errors of NodeInspection. */
 export class ReplicaDump {
   readonly sample: Sample
-  readonly #region: Region
+  readonly #regionId: number
   readonly #signal: AbortSignal | undefined
   /** In the order of their offsets. */
   readonly #views: DumpedView[] = []
   /** The number of long values, if there are few. */
   #valueCount = Infinity
 
-  constructor(sample: Sample, region: Region, signal: AbortSignal | undefined) {
+  constructor(sample: Sample, regionId: number, signal: AbortSignal | undefined) {
     this.sample = sample
-    this.#region = region
+    this.#regionId = regionId
     this.#signal = signal
   }
 
@@ -100,11 +99,13 @@ export class ReplicaDump {
       else atLeast = offset + versions
       // A compaction can remove most versions between two calls.
       if (atMost < atLeast) atLeast = 0
-      guess = (isLast && versions > 0) || atMost === Infinity ? atLeast : Math.floor((atLeast + atMost) / 2)
+      if (isLast && versions > 0) guess = atLeast
+      // An import can append faster than single pages follow it.
+      else guess = atMost === Infinity ? atLeast + limit * (2 ** calls - 1) : Math.floor((atLeast + atMost) / 2)
     }
   }
 
-  /** Reads the middle of the largest part between two views that can have further keys. */
+  /** Reads the middle of the largest unread part that can have further keys. */
   async readMiddle(): Promise<void> {
     const hole = this.#widestHole()
     if (hole === undefined) return
@@ -115,8 +116,10 @@ export class ReplicaDump {
   }
 
   #widestHole(): { readonly from: number; readonly to: number } | undefined {
-    const holes = this.#views.flatMap(({ offset, versions, range }, position) => {
+    const holes = this.#views.flatMap(({ offset, versions, range, isLast }, position) => {
       const next = this.#views[position + 1]
+      if (next === undefined && !isLast)
+        return { from: offset + versions, to: Math.max(offset + versions, this.sample.versions) }
       if (next === undefined || next.offset <= offset + versions) return []
       return compareBytes(range.end, next.range.start) < 0 ? { from: offset + versions, to: next.offset } : []
     })
@@ -136,10 +139,9 @@ export class ReplicaDump {
   }
 
   async #dump(offset: number, limit: number): Promise<DumpedView> {
-    const { node, storeId } = this.sample
-    const { id, range } = this.#region
+    const { node, storeId, range } = this.sample
     const options = { signal: this.#signal, isRequested: true, timeoutMs: DUMP_TIMEOUT_MS }
-    const { writes = [], datas = [] } = (await node.dumpRegion(id, offset, limit, options))?.txn ?? {}
+    const { writes = [], datas = [] } = (await node.dumpRegion(this.#regionId, offset, limit, options))?.txn ?? {}
     const isLast = writes.length < limit
     const firstKey = writes[0]?.key ?? range.end
     const lastKey = writes.at(-1)?.key

@@ -1,9 +1,10 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, NodeInspection } from '#database/client/cluster-client'
 import { decodeVersionKey, versionTimestamp } from '#database/engine/mvcc/version-codec'
-import { rangeContains } from '#database/model/key-range'
+import { rangeContains, type KeyRange } from '#database/model/key-range'
 import type { Region } from '#database/model/region'
 import { roleOfStore, type Store, type StoreRole } from '#database/model/store'
+import { keyRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/tools/text'
 import { RaftNodeState, StoreRegionState } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
@@ -33,6 +34,8 @@ export interface Replica {
   readonly node: NodeInspection
   /** The version of its epoch. */
   readonly version: bigint | undefined
+  /** Its keys. The coordinators learn of a split only later. */
+  readonly range: KeyRange
 }
 
 /** A count that includes the entries up to `minIndex`, and none after `maxIndex`. */
@@ -66,7 +69,9 @@ export async function takeSample(
   const [record] = await node.regionInfo([region.id], { signal })
   if (record?.state !== StoreRegionState.NORMAL) return undefined
   const before = await readLogPosition(node, region.id, signal)
-  const replica = { storeId: store.id, node, version: record.definition?.epoch?.version }
+  const { epoch, range: ownRange } = record.definition ?? {}
+  const range = ownRange === undefined ? region.range : keyRangeOf(ownRange)
+  const replica = { storeId: store.id, node, version: epoch?.version, range }
   if (before.isLeader) onLeader(replica)
   const countOptions = { signal, isRequested: true, timeoutMs: COUNT_TIMEOUT_MS }
   const { regionActualMetrics } = await node.debug(DebugType.STORE_REGION_ACTUAL_METRICS, [region.id], countOptions)
@@ -81,8 +86,8 @@ export async function takeSample(
     minIndex: before.minIndex,
     maxIndex,
     isLeader,
-    first: storedKeyOf(metrics.minKey, region),
-    last: storedKeyOf(metrics.maxKey, region),
+    first: storedKeyOf(metrics.minKey, range),
+    last: storedKeyOf(metrics.maxKey, range),
   }
 }
 
@@ -105,7 +110,7 @@ export async function readLogPosition(
 
 const noNumbersError = (): SandboxError => new SandboxError('RPC_FAILED', text('rowComparison.count.noNumbers'))
 
-function storedKeyOf(stored: Uint8Array, { range }: Region): StoredKey | undefined {
+function storedKeyOf(stored: Uint8Array, range: KeyRange): StoredKey | undefined {
   if (stored.length === 0) return undefined
   try {
     const key = decodeVersionKey(stored)

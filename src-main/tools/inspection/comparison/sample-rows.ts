@@ -36,6 +36,8 @@ export interface LackedRow {
 interface SampleOptions {
   /** Returns whether the last rows must be compared, for which each store reads its whole replica. */
   readonly needsEnds: (hasLongValues: boolean) => Promise<boolean>
+  /** Whether the rows are compared only to confirm a read, which the leader has answered. */
+  readonly isAfterRead: boolean
   /** The monotonic time until which a follower may catch up. */
   readonly deadlineMs: number
   readonly signal: AbortSignal | undefined
@@ -51,6 +53,7 @@ export class RowSampler {
   readonly #options: SampleOptions
   /** What the leader's scan returns in the range of a follower's view. */
   readonly #scans = new Map<RowView, RowView>()
+  #wholeScan: Promise<RowView> | undefined
 
   constructor(
     client: ClusterClient,
@@ -63,13 +66,13 @@ export class RowSampler {
     this.#region = region
     this.#leader = leader
     this.#replicas = [leader, ...samples.filter(({ storeId }) => storeId !== leader.storeId)]
-    this.#dumps = samples.map((sample) => new ReplicaDump(sample, region, options.signal))
+    this.#dumps = samples.map((sample) => new ReplicaDump(sample, region.id, options.signal))
     this.#options = options
   }
 
   /**
    * Returns a row for each replica that lacks one, or undefined if too few rows could be compared.
-   * @throws SandboxError RPC_FAILED if a replica stays behind, or the region changes; the errors of NodeInspection and of scans
+   * @throws SandboxError RPC_FAILED with `isPassing` if a replica stays behind, or the region changes; the errors of NodeInspection and of scans
    */
   async findLackedRows(): Promise<readonly LackedRow[] | undefined> {
     const dumps = this.#dumps
@@ -80,11 +83,25 @@ export class RowSampler {
       dumps.some(({ hasEnd }) => !hasEnd) && (await this.#options.needsEnds(dumps.some((dump) => dump.hasLongValues)))
     if (withEnds) await Promise.all(dumps.map((dump) => dump.readEnd()))
     const followers = dumps.filter(({ sample }) => sample.storeId !== this.#leader.storeId)
+    await Promise.all(this.#withDoubtfulMiddle(followers).map((dump) => dump.readMiddle()))
     const areCompared = await Promise.all(followers.map((dump) => this.#compareEnough(dump)))
     const lackedRows = await this.#confirm([...dumps.flatMap(({ views }) => views), ...this.#scans.values()])
     await this.#expectSameRegion()
     const isDecided = !areCompared.includes(false) && (!withEnds || dumps.every(({ hasEnd }) => hasEnd))
     return lackedRows.length > 0 || isDecided ? lackedRows : undefined
+  }
+
+  /**
+   * Returns the followers whose middle must be read, too. A replica that has missed the rows of a split or merge is far smaller
+   * than the others, but later inserts can fill both its ends.
+   */
+  #withDoubtfulMiddle(followers: readonly ReplicaDump[]): readonly ReplicaDump[] {
+    const bySize = this.#dumps.toSorted((left, right) => left.sample.versions - right.sample.versions)
+    const fullest = bySize.at(-1)
+    const isSmall = ({ sample }: ReplicaDump) => 2 * sample.versions <= (fullest?.sample.versions ?? 0)
+    if (!this.#options.isAfterRead) return bySize.some(isSmall) ? followers : []
+    const isLeaderSmall = bySize.some((dump) => isSmall(dump) && !followers.includes(dump))
+    return isLeaderSmall && (this.#leader.version ?? 1n) > 1n ? followers.filter((dump) => dump === fullest) : []
   }
 
   /** Reads further parts of a follower until they say enough, and returns whether they do. */
@@ -102,10 +119,17 @@ export class RowSampler {
         }
       }
       const count = views.length
-      if (dump.isWhole || commonRows.size >= MIN_ROWS || (count >= ENOUGH_VIEWS && keys.size >= MIN_ROWS)) return true
+      if (dump.isWhole || commonRows.size >= MIN_ROWS) return true
+      if (count >= ENOUGH_VIEWS && (keys.size >= MIN_ROWS || (await this.#hasAllRows(keys)))) return true
       if (count < MAX_VIEWS) await (dump.hasEnd ? dump.readMiddle() : dump.readEnd())
       if (dump.views.length === count) return false
     }
+  }
+
+  /** Returns whether the leader has only rows among these few keys. */
+  async #hasAllRows(keys: ReadonlySet<string>): Promise<boolean> {
+    const { rows } = await (this.#wholeScan ??= this.#scanLeader(this.#leader.range))
+    return [...rows.keys()].every((hex) => keys.has(hex))
   }
 
   async #scanLeader(range: KeyRange): Promise<RowView> {
@@ -179,7 +203,8 @@ export class RowSampler {
     if (!(await readLogPosition(leader.node, id, signal)).isLeader) throw failure('changed', leader)
     for (const replica of this.#replicas) {
       const [record] = await replica.node.regionInfo([id], { signal })
-      if (record?.definition?.epoch?.version !== leader.version) throw failure('changed', replica)
+      if (record?.definition?.epoch?.version !== leader.version || replica.version !== leader.version)
+        throw failure('changed', replica)
     }
   }
 }
@@ -191,4 +216,6 @@ const lackedRows = (view: RowView, other: RowView): StoredKey[] =>
     : [...other.rows].flatMap(([hex, row]) => (!view.keys.has(hex) && rangeContains(view.range, row.key) ? row : []))
 
 const failure = (reason: 'behind' | 'changed', { storeId }: Replica): SandboxError =>
-  new SandboxError('RPC_FAILED', text(`rowComparison.count.${reason}`, { store: text.node(storeId) }))
+  new SandboxError('RPC_FAILED', text(`rowComparison.count.${reason}`, { store: text.node(storeId) }), {
+    details: { isPassing: true },
+  })

@@ -15,6 +15,7 @@ import {
   countReplicas,
   describeLacking,
   describeUncounted,
+  hasWholeReplica,
   type ReplicaCounts,
 } from '#tools/inspection/comparison/count-replicas'
 import { readStores, runningStoreIds } from '#tools/inspection/nodes/read-stores'
@@ -91,7 +92,8 @@ async function changeReplicasOfDingoDb(
   const workingStoreIds = new Set([...onlineStoreIds].filter((id) => !missingStoreIds.includes(id)))
   const jobs = new PeerJobs(client, regionId, workingStoreIds, options)
   const removesMissing = from !== undefined && missingStoreIds.includes(from)
-  const isRepair = to === undefined && from !== undefined && (removesMissing || lackingStoreIds.includes(from))
+  const removesLacking = from !== undefined && lackingStoreIds.includes(from) && hasWholeReplica(firstResult)
+  const isRepair = to === undefined && (removesMissing || removesLacking)
   // A missing replica has no rows to lose, so only the others must agree.
   const result =
     removesMissing && !isRepair ? await countReplicas(client, withoutStore(region, from), { signal }) : firstResult

@@ -5,7 +5,6 @@ import { compareBytes } from '#base/bytes/bytes'
 import { haveSameItems, pushAll } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
-import { replicaReplacement } from '#database/client/common/advice-steps'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { commandsOf, type Job } from '#database/model/job'
 import { isEmptyRange } from '#database/model/key-range'
@@ -19,7 +18,9 @@ import { regionChangeOf, type RegionJob } from '#tools/inspection/changes/region
 import {
   countReplicas,
   describeLacking,
+  describeRepair,
   describeUncounted,
+  hasWholeReplica,
   type ReplicaCounts,
 } from '#tools/inspection/comparison/count-replicas'
 import { readStores, runningStoreIds } from '#tools/inspection/nodes/read-stores'
@@ -68,7 +69,7 @@ export async function checkChange(
     const [store] = result.lackingStoreIds
     if (store !== undefined) {
       check.lacksRows = true
-      const repair = text('rowComparison.repair', replicaReplacement(region, store).commands)
+      const repair = describeRepair(region, store, result)
       pushAll(check.warnings, [text('rowComparison.count.differ', { region }), ...describeLacking(result), repair])
     } else if (uncounted.length > 0) {
       pushAll(check.warnings, [text('regionErrors.rowsNotChecked', { region }), ...uncounted])
@@ -142,10 +143,15 @@ export interface RowCheckOptions extends CallerOptions {
  * Applies the rule for every change in DingoDB to the counts of a region: no replica may be missing or lack rows, and only `force` excuses
  * a count that did not finish.
  *
+ * @param options.onlyStoreId the only replica that must be whole
  * @throws SandboxError CLIENT_UNSAFE_MOVE, with `storeToRemove` or `needsForce` in its details
  */
-export function requireEqualCounts(region: number, result: ReplicaCounts, options: RowCheckOptions): void {
-  const [missingId] = result.missingStoreIds
+export function requireEqualCounts(
+  region: number,
+  result: ReplicaCounts,
+  options: RowCheckOptions & { readonly onlyStoreId?: number },
+): void {
+  const [missingId] = result.missingStoreIds.filter((id) => id === (options.onlyStoreId ?? id))
   if (missingId !== undefined) {
     throw new SandboxError(
       'CLIENT_UNSAFE_MOVE',
@@ -156,14 +162,17 @@ export function requireEqualCounts(region: number, result: ReplicaCounts, option
       },
     )
   }
-  const [store] = result.lackingStoreIds
+  const [store] = result.lackingStoreIds.filter((id) => id === (options.onlyStoreId ?? id))
   if (store !== undefined) {
+    const mayRemove = hasWholeReplica(result)
     throw new SandboxError(
       'CLIENT_UNSAFE_MOVE',
       [text('regionErrors.couldLoseRows', { region }), ...describeLacking(result)],
       {
-        advice: text('advice.removeLacking', { store: text.node(store) }),
-        details: { regionId: region, storeToRemove: store },
+        advice: mayRemove
+          ? text('advice.removeLacking', { store: text.node(store) })
+          : text('rowComparison.count.noneWhole'),
+        details: { regionId: region, ...(mayRemove && { storeToRemove: store }) },
       },
     )
   }

@@ -52,9 +52,7 @@ export async function transferLeader(
       // A forced transfer is meant for a busy region, whose numbers are not worth waiting for.
       const result = await countReplicas(client, entry, { signal, timeoutMs: force ? 0 : undefined })
       // Other replicas may lack rows: a transfer away from one of them is a repair.
-      const lackingStoreIds = result.lackingStoreIds.filter((id) => id === storeId)
-      const missingStoreIds = result.missingStoreIds.filter((id) => id === storeId)
-      requireEqualCounts(regionId, { ...result, lackingStoreIds, missingStoreIds }, options)
+      requireEqualCounts(regionId, result, { ...options, onlyStoreId: storeId })
     } else if (store !== undefined) await requireWorkingDisk(client, store, regionId, signal)
     const isDone = isDingoDb ? (job: Job) => hasLostItsStore(cluster, job, regionId, storeId, signal) : undefined
     await writerOf(cluster).regions.planTransfer(regionId, storeId, {

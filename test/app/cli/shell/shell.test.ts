@@ -79,7 +79,7 @@ describe('a shell that reads a pipe', () => {
     expect(await piped(line, script, '--coordinators', 'a:1')).toEqual({
       status: 0,
       stdout: 'two\nlines\nwb\n',
-      stderr: expect.stringMatching(/^These stores have no snapshots.*$/) as string,
+      stderr: expect.stringMatching(/^These stores have no snapshots.*$/m) as string,
     })
     expect(line.connections.map(({ coordinators }) => coordinators)).toEqual([['a:1']])
   })

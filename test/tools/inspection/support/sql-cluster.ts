@@ -50,6 +50,7 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: { rea
       scanRows: transactionalReads.scanPages.bind(transactionalReads),
       verify: () => Promise.resolve(),
       regionReads: [],
+      state: {},
       caveats: [],
     }),
     tables: {
