@@ -527,7 +527,7 @@ describe('commands for regions', () => {
         },
         "replicas": [
           {
-            "answer": "silent",
+            "answer": "failed",
             "appliedIndex": "0",
             "differs": [],
             "epoch": null,
@@ -539,7 +539,7 @@ describe('commands for regions', () => {
             "votedFor": null,
           },
           {
-            "answer": "silent",
+            "answer": "failed",
             "appliedIndex": "0",
             "differs": [],
             "epoch": null,
@@ -551,7 +551,7 @@ describe('commands for regions', () => {
             "votedFor": null,
           },
           {
-            "answer": "silent",
+            "answer": "failed",
             "appliedIndex": "0",
             "differs": [],
             "epoch": null,
