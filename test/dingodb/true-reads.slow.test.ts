@@ -177,7 +177,7 @@ describe('a healthy table of DingoDB', () => {
   )
 
   it('is exported without a doubt if its partitions have only a range of keys each, as the SQL layer makes them', async () => {
-    const { clock, cluster, run } = await clusterToChange()
+    const { clock, cluster, run } = await clusterToChange('end', { release: 'main-2026-09' })
     expect(await run('table export SHOP.ORDERS')).toMatchObject({ status: 0 })
     const reader = new ClusterReader({ kind: 'remote', client: cluster.client({ readOnly: true }) }, clock)
     const exportPart = (from?: ExportPosition) =>

@@ -6,6 +6,7 @@ import { MEBIBYTE } from '#base/budget'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { KeyRange } from '#database/model/key-range'
+import type { Region } from '#database/model/region'
 import { Op } from '#proto/dingodb/store_pb'
 import type { Sample, StoredKey } from './replica-sample'
 
@@ -39,16 +40,16 @@ interface DumpedView extends RowView {
 /** Reads parts of one replica of a transactional region. Its methods throw the errors of NodeInspection. */
 export class ReplicaDump {
   readonly sample: Sample
-  readonly #regionId: number
+  readonly #region: Pick<Region, 'id' | 'range'>
   readonly #signal: AbortSignal | undefined
   /** In the order of their offsets. */
   readonly #views: DumpedView[] = []
   /** The number of long values, if there are few. */
   #valueCount = Infinity
 
-  constructor(sample: Sample, regionId: number, signal: AbortSignal | undefined) {
+  constructor(sample: Sample, region: Pick<Region, 'id' | 'range'>, signal: AbortSignal | undefined) {
     this.sample = sample
-    this.#regionId = regionId
+    this.#region = region
     this.#signal = signal
   }
 
@@ -139,9 +140,10 @@ export class ReplicaDump {
   }
 
   async #dump(offset: number, limit: number): Promise<DumpedView> {
-    const { node, storeId, range } = this.sample
+    const { node, storeId } = this.sample
+    const { id, range } = this.#region
     const options = { signal: this.#signal, isRequested: true, timeoutMs: DUMP_TIMEOUT_MS }
-    const { writes = [], datas = [] } = (await node.dumpRegion(this.#regionId, offset, limit, options))?.txn ?? {}
+    const { writes = [], datas = [] } = (await node.dumpRegion(id, offset, limit, options))?.txn ?? {}
     const isLast = writes.length < limit
     const firstKey = writes[0]?.key ?? range.end
     const lastKey = writes.at(-1)?.key

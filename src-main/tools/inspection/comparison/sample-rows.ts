@@ -66,7 +66,9 @@ export class RowSampler {
     this.#region = region
     this.#leader = leader
     this.#replicas = [leader, ...samples.filter(({ storeId }) => storeId !== leader.storeId)]
-    this.#dumps = samples.map((sample) => new ReplicaDump(sample, region.id, options.signal))
+    this.#dumps = samples.map(
+      (sample) => new ReplicaDump(sample, { id: region.id, range: leader.range }, options.signal),
+    )
     this.#options = options
   }
 
