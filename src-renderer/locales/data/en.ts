@@ -359,7 +359,7 @@ export const en = {
     deadlock:
       'This transaction also waits for one of them. The deadlock ends when one of the clients reaches its time limit and rolls back.',
     more: 'Only the first {count} locks are shown.',
-    silentStore: '{Store store} does not answer. Locks in {regions} are not shown.',
+    unreadStore: '{Store store} could not be read. Locks in {regions} are not shown.',
     noLeader: 'Locks in {regions} without a leader are not shown.',
     none: 'No locks',
     noneText: 'No transaction has locked rows now.',

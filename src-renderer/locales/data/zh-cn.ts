@@ -350,7 +350,7 @@ export const zhCN: Texts<typeof en> = {
     waiter: '事务 {id} 等待 {key} 已 {time}。',
     deadlock: '该事务也在等待其中的事务。其中一个客户端到达自己的时限并回滚后，死锁才会解除。',
     more: '仅显示前 {count} 个锁。',
-    silentStore: '{Store store} 没有应答，{regions} 中的锁未显示。',
+    unreadStore: '未能读取 {Store store}，{regions} 中的锁未显示。',
     noLeader: '{regions} 没有 leader，其中的锁未显示。',
     none: '没有锁',
     noneText: '目前没有事务锁定任何行。',

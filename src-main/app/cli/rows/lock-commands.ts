@@ -157,7 +157,7 @@ const holderJson = ({ primaryKey, executorId, blockedReaderAtMs, waiters, rows, 
   })),
 })
 
-/** Returns one line for each store that does not answer, and one for each other failure. */
+/** Returns one line for each store whose reads have timed out, and one for each other failure. */
 function failureLines(
   failures: LocksView['failures'],
   regions: readonly MappedRegion[],
@@ -171,8 +171,8 @@ function failureLines(
   return [...groups].map(([subject, [first, ...otherFailures]]) => {
     if (first === undefined || subject.startsWith('Region')) return `${subject}: ${first?.error.message ?? ''}`
     return otherFailures.length === 0
-      ? `${subject} does not answer, so the locks of region ${first.regionId} are missing.`
-      : `${subject} does not answer, so the locks of ${pluralize(otherFailures.length + 1, 'region')} are missing. --json lists them.`
+      ? `${subject} could not be read, so the locks of region ${first.regionId} are missing.`
+      : `${subject} could not be read, so the locks of ${pluralize(otherFailures.length + 1, 'region')} are missing. --json lists them.`
   })
 }
 

@@ -90,7 +90,7 @@ const unreadRegionWarnings = computed(() => {
     const text =
       store === undefined
         ? t('data.locks.noLeader', { regions: regionCountText })
-        : t('data.locks.silentStore', { store, regions: regionCountText })
+        : t('data.locks.unreadStore', { store, regions: regionCountText })
     return { text, why }
   })
 })

@@ -50,7 +50,9 @@ it('prints one line for a store that does not answer, also if it leads several r
   const { cluster, line } = await setUp()
   await cluster.stop(cluster.store(20_003))
   const { stderr } = await untilDone(cluster.clock, line.run('lock', 'list'))
-  expect(stderr).toMatch(/^Store 20003 does not answer, so the locks of \d+ regions are missing\. --json lists them\.$/)
+  expect(stderr).toMatch(
+    /^Store 20003 could not be read, so the locks of \d+ regions are missing\. --json lists them\.$/,
+  )
 })
 
 async function setUpOwn() {

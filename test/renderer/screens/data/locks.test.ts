@@ -92,7 +92,7 @@ describe('locks', () => {
     const error = { code: 'RPC_UNAVAILABLE', message: 'No answer.', details: {} } as const
     locks = { ...locks, holders: [], failures: [100, 200].map((regionId) => ({ regionId, error })) }
     await open('/data/all?view=locks')
-    expect(text()).toContain('Store 20001 does not answer. Locks in 2 regions are not shown.')
+    expect(text()).toContain('Store 20001 could not be read. Locks in 2 regions are not shown.')
     expect(screen.find('.empty-state').exists()).toBe(false)
   })
 
