@@ -372,6 +372,23 @@ describe('a replica of a transactional table', () => {
     expect(region.storeIds).toHaveLength(3)
   })
 
+  it('is neither lacking nor equal if its dump is an empty answer', async () => {
+    const { cluster, followers, run } = await setUp({ rows: 20, imports: 2 })
+    await cluster.garbageCollection.compact(followers[0])
+    followers[0].answers['DumpRegion'] = () => ({})
+    const { status, stdout } = await run('region compare --rows 70002')
+    expect(stdout).not.toMatch(/lacks|remove/)
+    expect([status, stdout]).toEqual([5, expect.stringContaining('Not checked')])
+  })
+
+  it('does not confirm an empty read with a count that names no key', async () => {
+    const { followers, leader, read, region } = await setUp({ namespace: 'r', rows: 20 })
+    Object.assign(leader, { damagedKey: region.range.start, damagedUntil: region.range.end })
+    for (const { answers } of followers)
+      answers['Debug'] = () => ({ regionActualMetrics: { regionMetricses: [{ rowCount: 20n }] } })
+    expect((await read('scan --table T --where key<"row00010"')).stderr).toContain('lacks rows')
+  })
+
   it('is not asked for all its large values at once', async () => {
     const { cluster, followers, read, storedKey } = await setUp({ rows: 3_000, imports: 2 })
     const batch = new RawWriteBatch()

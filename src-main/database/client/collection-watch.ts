@@ -2,7 +2,7 @@
 //
 // Since dingo-store c5147a10, a compaction filter collects the regions on RocksDB. It keeps the newest version at or below the
 // safe point (TxnGcCompactionFilter::DoFilterV2), and the store refuses each page of a read that the safe point has passed
-// (CheckSafePointForRead). So whatever such a store returns is exact, and there is nothing to watch.
+// (CheckSafePointForRead). So every page from such a store is exact, and there is nothing to watch.
 //
 // Older builds, and regions on Berkeley DB, remove that version, too, once its row has a newer one (DoGcCoreTxn, D13). They
 // make a pass every minute, so any row that is written during a read can be missing from it. Older builds also answer a read

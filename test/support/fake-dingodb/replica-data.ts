@@ -1,4 +1,4 @@
-// What one store has of the cluster's data, and the two calls with which it shows that without leading.
+// One store's copy of the cluster's data, and the two calls that read it on a follower, too.
 
 import { compareBytes, keyAfter, largerKey, noBytes, type KeyValue } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'

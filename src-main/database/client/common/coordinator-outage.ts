@@ -135,7 +135,7 @@ function describeSilence(outage: CoordinatorOutage, nameOf: CoordinatorNamer) {
     return { title: text('conditions.outage.noMajority'), effect, advice, steps: stepsFor('restore-backup', empty) }
   }
   if (mayElect(outage)) {
-    // If all of them answer, only time tells an election from broken links.
+    // If all of them answer, an election and broken links look the same at first.
     const next = text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.ifNoElection')
     const nameAll = !knowsAll && silent.length === 0 ? [text('conditions.outage.nameAll')] : []
     return {

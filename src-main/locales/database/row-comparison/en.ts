@@ -59,6 +59,7 @@ export const en = {
     noEvidence:
       'The numbers of versions differ, but no replica was found to lack a row. Replicas of a transactional table may drop old versions by themselves.',
     noneWhole: 'Each replica lacks rows that another one has, so remove none. Copy the folders of their stores first.',
+    noDump: '{Store store} has answered the request for its rows with an empty message.',
     behind: '{Store store} is still catching up.',
     changed: 'The region has changed its range or its leader on {store store} meanwhile.',
     size: '{count} stored version ({bytes} bytes) | {count} stored versions ({bytes} bytes)',

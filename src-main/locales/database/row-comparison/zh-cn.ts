@@ -51,6 +51,7 @@ export const zhCN: Texts<typeof en> = {
     onlyEnds: '旧版本数量不同时，只对比了开头和末尾的行。此 DingoDB 的每个副本会自行清除旧版本。',
     noEvidence: '版本数量不同，但没有发现哪个副本缺少行。事务表的各副本可能会自行清除旧版本。',
     noneWhole: '每个副本都缺少其他副本拥有的行，因此请勿移除任何副本。请先复制这些 Store 的目录。',
+    noDump: '{Store store} 对读取行的请求返回了空消息。',
     behind: '{Store store} 仍在追赶日志。',
     changed: '在此期间，{Store store} 上的该 Region 的范围或 leader 发生了变化。',
     size: '{count} 个已存储的版本（{bytes} 字节）',

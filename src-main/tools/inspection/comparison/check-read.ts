@@ -1,4 +1,4 @@
-// Decides whether a finished read of DingoDB is whole, and what to tell the user. region-checker.ts gathers the evidence.
+// Decides whether a finished read of DingoDB is whole, and words the result. region-checker.ts gathers the evidence.
 
 import { Budget, MEBIBYTE } from '#base/budget'
 import { compareBytes } from '#base/bytes/bytes'

@@ -1,6 +1,6 @@
 // DingoDB answers a scan that meets a damaged block of an SST file as if the data ended there, and the store's own counts end at the
 // same block. So each place where a read has found no further row needs other evidence. The cheapest is a later row (scan-end.ts).
-// After the last row of a region, only another replica can tell, and it reads its whole replica for that. Without one, a few later
+// After the last row of a region, only another replica is a witness, and it reads its whole replica for that. Without one, a few later
 // keys are tried. Exports and counts always compare all replicas, which also finds one that was copied without its rows.
 
 import { compareBytes } from '#base/bytes/bytes'
@@ -17,7 +17,7 @@ import { countReplicas, describeUncounted, type CountOptions, type ReplicaCounts
 import { takeSample, type Sample } from './replica-sample'
 import { ScanEnd } from './scan-end'
 
-/** What the check of one region has found. */
+/** The result of checking one region. */
 export interface RegionFinding {
   readonly region: number
   /** Undefined if the replicas were not compared. */
@@ -97,5 +97,5 @@ export class RegionChecker {
 }
 
 /** Returns whether the scan gets to a follower's last key. One without rows is no witness for a leader that may have some. */
-const endsAsWitness = async (end: ScanEnd, { last }: Sample, { range }: Region): Promise<boolean> =>
-  last === undefined ? compareBytes(end.key ?? range.start, range.start) <= 0 : end.reaches(last.key)
+const endsAsWitness = async (end: ScanEnd, { last, versions }: Sample, { range }: Region): Promise<boolean> =>
+  last === undefined ? versions === 0 && compareBytes(end.key ?? range.start, range.start) <= 0 : end.reaches(last.key)

@@ -5,8 +5,10 @@
 import { MEBIBYTE } from '#base/budget'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { KeyRange } from '#database/model/key-range'
 import type { Region } from '#database/model/region'
+import { text } from '#locales/tools/text'
 import { Op } from '#proto/dingodb/store_pb'
 import type { Sample, StoredKey } from './replica-sample'
 
@@ -16,7 +18,7 @@ const MIN_VERSIONS = 8
 const MAX_CALLS_FOR_END = 24
 const DUMP_TIMEOUT_MS = 60_000
 
-/** What one replica has in a range of keys. */
+/** The keys and rows of one replica in a range. */
 export interface RowView {
   readonly storeId: number
   readonly range: KeyRange
@@ -37,7 +39,7 @@ interface DumpedView extends RowView {
   readonly values: readonly Uint8Array[]
 }
 
-/** Reads parts of one replica of a transactional region. Its methods throw the errors of NodeInspection. */
+/** Reads parts of one replica of a transactional region. Its methods throw the errors of NodeInspection, and RPC_FAILED for an empty answer. */
 export class ReplicaDump {
   readonly sample: Sample
   readonly #region: Pick<Region, 'id' | 'range'>
@@ -143,7 +145,11 @@ export class ReplicaDump {
     const { node, storeId } = this.sample
     const { id, range } = this.#region
     const options = { signal: this.#signal, isRequested: true, timeoutMs: DUMP_TIMEOUT_MS }
-    const { writes = [], datas = [] } = (await node.dumpRegion(id, offset, limit, options))?.txn ?? {}
+    const dumped = (await node.dumpRegion(id, offset, limit, options))?.txn
+    // The dump of an empty replica has this field, too.
+    if (dumped === undefined)
+      throw new SandboxError('RPC_FAILED', text('rowComparison.count.noDump', { store: text.node(storeId) }))
+    const { writes, datas } = dumped
     const isLast = writes.length < limit
     const firstKey = writes[0]?.key ?? range.end
     const lastKey = writes.at(-1)?.key

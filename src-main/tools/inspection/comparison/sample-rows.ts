@@ -51,7 +51,7 @@ export class RowSampler {
   readonly #replicas: readonly Replica[]
   readonly #dumps: readonly ReplicaDump[]
   readonly #options: SampleOptions
-  /** What the leader's scan returns in the range of a follower's view. */
+  /** The leader's rows in the range of each view of a follower. */
   readonly #scans = new Map<RowView, RowView>()
   #wholeScan: Promise<RowView> | undefined
 

@@ -48,7 +48,7 @@ export class ScanEnd {
   /** Scans from each gap to the next row. @param gaps in key order, and within the region */
   async pass(gaps: readonly ScanGap[]): Promise<void> {
     for (const gap of gaps) {
-      // One page can pass many gaps, but it tells nothing about the rows in them.
+      // One page can pass many gaps, but it does not show which gaps have rows.
       const isSameStore = gap.leader === this.#client.lastLeaderOf(gap.start)
       this.#next = isSameStore ? largerKey(this.#next, gap.start) : gap.start
       this.#gap = gap

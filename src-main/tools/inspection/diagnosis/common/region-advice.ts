@@ -354,7 +354,7 @@ const electLeader: Rule = ({ regionId, voters, rescue }, context) => {
     const repair = stepsFor('repair-network', votingIds)
     if (context.ownNodes)
       return say(text('repairs.election.connect', { ...about(votingIds), ...counts, addresses }), repair)
-    // DingoDB's elections last longer than a check. A lost voter explains one; otherwise only time tells it from broken links.
+    // DingoDB's elections last longer than a check. A lost voter explains one; otherwise broken links look the same at first.
     const wait = say(text('repairs.election.running', counts), stepsFor('wait', votingIds))
     if (votingIds.length < voters.length) return wait
     return joinAdvice([wait, say(text('repairs.election.ifNone', { ...about(votingIds), addresses }), repair)])
